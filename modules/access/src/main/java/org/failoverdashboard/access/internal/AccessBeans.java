@@ -75,7 +75,7 @@ class AccessBeans {
             .orElse(null);
     return new Directory(
         () -> Accounts.of(store.all(), configured),
-        new PasswordMatcher(hashing::hash, hashing::matches, random),
+        new PasswordMatcher(hashing.nobodys(), hashing::matches, random),
         keyStore::all,
         keys,
         name -> store.note(name, person -> person.signedIn(time.now())),

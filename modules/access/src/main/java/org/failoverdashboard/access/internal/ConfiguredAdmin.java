@@ -30,7 +30,7 @@ final class ConfiguredAdmin {
   static Account of(String password, byte[] secret, PasswordHashing hashing) {
     return new Account(
         FirstAdmin.NAME,
-        hashing.hash(password),
+        hashing.hashOfConfigured(password),
         List.of(Grant.everywhere(Role.ADMIN)),
         false,
         false,

@@ -27,9 +27,34 @@ final class PasswordHashing {
   }
 
   String hash(String password) {
-    byte[] salt = new byte[SALT_BYTES];
-    random.nextBytes(salt);
-    byte[] hash = derive(password, salt, iterations, HASH_BYTES);
+    return hash(password, iterations);
+  }
+
+  /**
+   * At no cost, of a password that stands in the configuration: whoever reads the memory of this
+   * process finds it there in any case, and the hash is kept nowhere else.
+   */
+  String hashOfConfigured(String password) {
+    return hash(password, 1);
+  }
+
+  /** One that no password has, and that costs as much to try as any other. */
+  String nobodys() {
+    return text(iterations, drawn(SALT_BYTES), drawn(HASH_BYTES));
+  }
+
+  private String hash(String password, int iterations) {
+    byte[] salt = drawn(SALT_BYTES);
+    return text(iterations, salt, derive(password, salt, iterations, HASH_BYTES));
+  }
+
+  private byte[] drawn(int count) {
+    byte[] bytes = new byte[count];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private static String text(int iterations, byte[] salt, byte[] hash) {
     Base64.Encoder text = Base64.getEncoder();
     return String.join(
         ":",

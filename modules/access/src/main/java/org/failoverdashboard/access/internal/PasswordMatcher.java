@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.UnaryOperator;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.access.domain.Account;
@@ -34,14 +33,14 @@ final class PasswordMatcher {
       Caffeine.newBuilder().maximumSize(MOST_REMEMBERED).expireAfterWrite(REMEMBERED).build();
 
   /**
-   * @param hash makes a hash of a password
+   * @param nobodysHash of no password, at the usual cost
    * @param matches whether a password belongs to a hash
    * @param random 32 bytes that nobody else knows
    */
-  PasswordMatcher(UnaryOperator<String> hash, BiPredicate<String, String> matches, byte[] random) {
+  PasswordMatcher(String nobodysHash, BiPredicate<String, String> matches, byte[] random) {
     this.matches = matches;
     this.key = new SecretKeySpec(random, DIGEST);
-    this.nobodysHash = hash.apply(HexFormat.of().formatHex(random));
+    this.nobodysHash = nobodysHash;
   }
 
   boolean isOf(Optional<Account> account, String password) {
@@ -51,6 +50,10 @@ final class PasswordMatcher {
       return account.isPresent();
     }
     if (!matches.test(password, hash) || account.isEmpty()) {
+      if (account.filter(Account::configured).isPresent()) {
+        // Its own hash costs nothing to try.
+        var _ = matches.test(password, nobodysHash);
+      }
       return false;
     }
     right.put(digest, hash);

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DirectoryTest {
+  private static final String NOBODYS = "hash that nobody has";
+
   private final List<Account> stored = new ArrayList<>();
   private final List<String> compared = new ArrayList<>();
   private final Set<UUID> ended = new HashSet<>();
@@ -48,6 +50,19 @@ class DirectoryTest {
     directory.byPassword("nobody", "wrong");
 
     assertThat(compared).hasSize(2 * ofWrong);
+  }
+
+  @Test
+  void aWrongGuessAtTheConfiguredPasswordCostsAsMuchAsAnyOther() {
+    PasswordHashing hashing = new PasswordHashing(new SecureRandom(), new HashCost(1_000));
+    Account admin = ConfiguredAdmin.of("one password", new byte[32], hashing);
+
+    assertThat(directory(admin).byPassword(admin.name(), "wrong")).isEmpty();
+
+    assertThat(compared).containsExactly(admin.hash(), NOBODYS);
+    assertThat(hashing.nobodys()).startsWith("PBKDF2WithHmacSHA512:1000:");
+    assertThat(hashing.matches("one password", admin.hash())).isTrue();
+    assertThat(hashing.matches("one password", hashing.nobodys())).isFalse();
   }
 
   @Test
@@ -153,7 +168,7 @@ class DirectoryTest {
               return Accounts.of(stored, configured);
             },
             new PasswordMatcher(
-                password -> "hash of " + password,
+                NOBODYS,
                 (password, hash) -> {
                   compared.add(hash);
                   return hash.equals("hash of " + password);
