@@ -72,6 +72,7 @@ public final class TestCluster {
   private String synchronousCommit = "on";
   private Response onWritesStalled = Response.ALERT;
   private boolean lacksRoom;
+  private @Nullable String successor;
   private Response onSilenceWithoutQuorum = Response.ALERT;
   private List<String> receivers = List.of();
   private final Map<NodeId, String> receiverNames = new LinkedHashMap<>();
@@ -175,6 +176,12 @@ public final class TestCluster {
   /** The same, where that server was promoted so long after the others were started. */
   public TestCluster promoted(String name, int timeline, String file, Duration after) {
     histories.put(name, TimelineHistory.parse(timeline, file).since(STARTED.plus(after)));
+    return this;
+  }
+
+  /** That one was seen to take the published primary's place. */
+  public TestCluster succeededBy(String name) {
+    successor = name;
     return this;
   }
 
@@ -653,6 +660,9 @@ public final class TestCluster {
     }
     for (Map.Entry<String, TimelineHistory> known : histories.entrySet()) {
       observations = observations.told(node(known.getKey()).id(), known.getValue());
+    }
+    if (successor != null) {
+      observations = observations.succeeded(node(successor).id());
     }
     return lacksRoom
         ? observations.checked(

@@ -241,6 +241,13 @@ public record Facts(
         .filter(NodeObservations::takesWrites);
   }
 
+  /** Whether clients are led to one that does not answer, and not to the published primary. */
+  boolean successorIsSilent() {
+    return primaryWrites()
+        && strays().isEmpty()
+        && Succession.of(snapshot.observations(), diagnosis(), snapshot.nowNanos()).isPresent();
+  }
+
   /** The timeline on which the published primary was last seen; 0 when it never was. */
   int publishedTimeline() {
     return snapshot

@@ -106,6 +106,8 @@ public final class Obstacles {
           List.of(START_STANDBY),
           "competing-primaries",
           List.of(NAME_PRIMARY),
+          "successor-silent",
+          List.of(NAME_PRIMARY),
           "promoted-by-hand",
           List.of(NAME_PRIMARY));
 

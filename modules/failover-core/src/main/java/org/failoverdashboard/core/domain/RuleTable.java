@@ -75,6 +75,15 @@ public final class RuleTable {
                       + " was promoted elsewhere, and clients are led there; it is published when"
                       + " the cluster is resumed"),
           row(
+                  "successor-silent",
+                  "a node has taken the published primary's place and gives no answer, and that one"
+                      + " takes writes again",
+                  Facts::successorIsSilent,
+                  Outcome.REFUSE,
+                  "clients are led to nobody, since the old primary lacks the other's rows: to give"
+                      + " these up is for an operator")
+              .saying(facts -> facts.snapshot().diagnosis().evidence()),
+          row(
                   "competing-primaries",
                   "a node takes writes beside the published primary, on a later timeline or where"
                       + " nothing may be done to it",

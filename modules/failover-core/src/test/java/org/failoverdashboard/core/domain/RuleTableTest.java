@@ -70,6 +70,14 @@ class RuleTableTest {
             "promoted-while-paused",
             Outcome.WATCH,
             TestCluster.dead().writes("beta", 1100, 2).paused()),
+        Arguments.of(
+            "successor-silent",
+            Outcome.REFUSE,
+            TestCluster.healthy()
+                .writes("beta", 1100, 2)
+                .refusesFor("beta", Duration.ofMinutes(1))
+                .writes("alpha", 1200)
+                .succeededBy("beta")),
         Arguments.of("promoted-by-hand", Outcome.REFUSE, promotedTooEarly()),
         Arguments.of("primary-dead", Outcome.FAIL_OVER, besideRestoredCopy()),
         Arguments.of(
