@@ -149,6 +149,7 @@ public final class FailoverAssembly {
   private final Drills drills;
   private final RecordedApprovals approvals;
   private final RegionMoves moves;
+  private final MoveSchedule moveSchedule;
   private final StoredAppointments appointments;
 
   public FailoverAssembly(Surroundings given) {
@@ -233,6 +234,7 @@ public final class FailoverAssembly {
             new ApprovalStore(given.database(), given.events()),
             journal,
             supervisors::wakeForOrders);
+    MoveStore moveStore = new MoveStore(given.database(), given.events());
     this.moves =
         new RegionMoves(
             given.inventory(),
@@ -240,11 +242,19 @@ public final class FailoverAssembly {
             situation,
             readiness,
             patroni,
-            lease,
-            ordering(),
-            new MoveStore(given.database(), given.events()),
+            moveStore,
             journal,
             given.ids());
+    this.moveSchedule =
+        new MoveSchedule(
+            moves,
+            moveStore,
+            ordering(),
+            given.inventory(),
+            given.watching(),
+            situation,
+            readiness,
+            lease);
     this.appointments =
         new StoredAppointments(
             given.inventory(),
@@ -423,7 +433,7 @@ public final class FailoverAssembly {
             recordedBrake.read();
             situation.observers(votes.observers());
             supervisors.readRecords();
-            moves.tend();
+            moveSchedule.tend();
             appointments.tend();
             supervisors.readOrders();
             rejoiner.tend();

@@ -342,10 +342,19 @@ final class MoveStore {
       boolean lately,
       boolean hangs,
       boolean busy,
-      Member member) {}
+      Member member) {
+    /** One that hangs does not keep the others from having their turn. */
+    boolean moves() {
+      return member.state() == State.MOVING && !hangs;
+    }
+  }
 
   /** A move with its clusters. */
   record Stored(RegionMove move, Set<String> responsible, List<Row> rows) {
+    long count(State state) {
+      return rows.stream().filter(row -> row.member().state() == state).count();
+    }
+
     /** Under which key the order is placed that moves this cluster. */
     String key(Row row) {
       return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();

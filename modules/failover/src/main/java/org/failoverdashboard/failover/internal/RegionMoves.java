@@ -1,13 +1,8 @@
 package org.failoverdashboard.failover.internal;
 
 import static java.util.stream.Collectors.joining;
-import static java.util.stream.Collectors.toCollection;
 import static org.failoverdashboard.failover.internal.ControlSql.asking;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
-import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,15 +23,11 @@ import org.failoverdashboard.core.domain.PatroniRules;
 import org.failoverdashboard.core.domain.Quorum;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.SwitchoverRules;
-import org.failoverdashboard.core.domain.SwitchoverTargets;
 import org.failoverdashboard.core.supervise.Journal;
-import org.failoverdashboard.core.supervise.Leadership;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -45,16 +36,13 @@ import org.failoverdashboard.failover.internal.MoveStore.Home;
 import org.failoverdashboard.failover.internal.MoveStore.Row;
 import org.failoverdashboard.failover.internal.MoveStore.Stored;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.InventoryConflictException;
 import org.failoverdashboard.regions.api.Node;
@@ -65,36 +53,18 @@ import org.failoverdashboard.regions.api.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties regions and brings them home, by one switchover a cluster, a few at a time.
- *
- * <p>Invariant: whoever leads can go on from the control database alone. A switchover is ordered
- * under a key of its own, so that it is ordered once, whoever dies when.
+ * Takes the orders that empty regions and bring them home: says beforehand what each would come to,
+ * records it with its clusters, and holds or ends it. {@link MoveSchedule} carries them out.
  */
 final class RegionMoves implements Moving {
-  private static final Logger LOG = System.getLogger(RegionMoves.class.getName());
-
-  /** Each of them takes the writers away for a moment, and the servers' hosts may be the same. */
-  private static final int MOST_AT_ONCE = 8;
-
-  /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
-  private static final Duration QUICK = Duration.ofMillis(200);
-
-  /** So long the copy of an old primary keeps the neighbours on its hosts from their turn. */
-  private static final Duration COPY = Duration.ofMinutes(1);
-
   /** Patroni is asked over the network, and takes seconds where it is silent. */
   private static final int MOST_FORESEEN_AT_ONCE = 64;
-
-  /** So often a cluster is ordered to move before a person has to ask for it. */
-  private static final int ATTEMPTS = 3;
 
   private final Inventory inventory;
   private final Watching watching;
   private final Situation situation;
   private final Preflight preflight;
   private final Patroni patroni;
-  private final Leadership leadership;
-  private final Ordering ordering;
   private final MoveStore store;
   private final Journal journal;
   private final Ids ids;
@@ -105,8 +75,6 @@ final class RegionMoves implements Moving {
       Situation situation,
       Preflight preflight,
       Patroni patroni,
-      Leadership leadership,
-      Ordering ordering,
       MoveStore store,
       Journal journal,
       Ids ids) {
@@ -115,8 +83,6 @@ final class RegionMoves implements Moving {
     this.situation = situation;
     this.preflight = preflight;
     this.patroni = patroni;
-    this.leadership = leadership;
-    this.ordering = ordering;
     this.store = store;
     this.journal = journal;
     this.ids = ids;
@@ -240,7 +206,7 @@ final class RegionMoves implements Moving {
   }
 
   /** By this program's rules: Patroni, whose own may refuse it, is not asked. */
-  private Decision switchOver(
+  Decision switchOver(
       Kind kind, boolean drill, Home home, ClusterObserved seen, Set<String> closed) {
     Snapshot supposed = supposed(seen, closed);
     NodeId target = kind == Kind.RETURN ? home.node() : null;
@@ -257,7 +223,7 @@ final class RegionMoves implements Moving {
    * Whether it is moved by a drill. Whoever was away before the region was emptied to practise, or
    * was failed over meanwhile, comes home with it, though it may take part in none.
    */
-  private boolean practises(Kind kind, boolean drill, Cluster cluster) {
+  boolean practises(Kind kind, boolean drill, Cluster cluster) {
     return drill
         && (kind == Kind.EVACUATE
             || cluster.policy().drillsAllowed() && !patroni.decides(cluster.id()));
@@ -337,7 +303,7 @@ final class RegionMoves implements Moving {
           "%s was emptied together with %s: bring the whole failure domain home, by failure_domain."
               .formatted(meant.place(), others));
     }
-    if (closing.stream().flatMap(it -> it.rows().stream()).anyMatch(RegionMoves::moves)) {
+    if (closing.stream().flatMap(it -> it.rows().stream()).anyMatch(Row::moves)) {
       throw new InventoryConflictException(
           "", "Clusters are leaving " + meant.place() + " now: hold that move, and wait a moment.");
     }
@@ -504,7 +470,7 @@ final class RegionMoves implements Moving {
       throw new InventoryConflictException("", "Move " + id + " goes on: hold it first.");
     }
     DomainEvent told = changed(id, by, "ended: what still waited stays where it is");
-    if (count(move, State.MOVING) > 0 || !asking(() -> store.end(move, List.of(told)))) {
+    if (move.count(State.MOVING) > 0 || !asking(() -> store.end(move, List.of(told)))) {
       throw new InventoryConflictException(
           "", "A cluster of move " + id + " is on its way now: wait a moment, and end it then.");
     }
@@ -558,241 +524,5 @@ final class RegionMoves implements Moving {
 
   private static InventoryConflictException hasEnded(UUID id) {
     return new InventoryConflictException("", "Move " + id + " has ended.");
-  }
-
-  // ---- carrying out
-
-  /**
-   * Takes over which regions are closed; where this observer leads, orders what is next. Done every
-   * second or so, before orders are handed out.
-   */
-  void tend() throws SQLException {
-    situation.closed(store.closed());
-    if (leadership.leading()) {
-      store.listNewcomers();
-      List<Stored> latest = store.read(MoveStore.LATEST);
-      Set<String> busy = busyHosts(latest);
-      for (Stored move : latest.stream().filter(it -> it.move().endedAt() == null).toList()) {
-        if (move.move().kind() == Kind.RETURN) {
-          store.keepArrived(move);
-        }
-        boolean arrived = count(move, State.MOVED) == move.rows().size();
-        if (arrived || (!move.move().held() && !goesOn(move, busy))) {
-          store.end(move, List.of());
-        }
-      }
-      for (Stored closing : store.read(MoveStore.CLOSING)) {
-        if (closing.move().drill() && closing.move().endedAt() != null) {
-          sendBack(closing);
-        }
-      }
-    }
-  }
-
-  /**
-   * The other half of a drill, in the name of whoever ordered it. By what is closed, however long
-   * ago it was emptied: whoever led may have died before this.
-   */
-  private void sendBack(Stored there) throws SQLException {
-    RegionMove move = there.move();
-    List<String> regions = move.regions();
-    Request back =
-        new Request(
-            Kind.RETURN,
-            regions.getFirst(),
-            regions.size() > 1,
-            cut("back after the drill: " + move.reason()),
-            true);
-    try {
-      begin(back, move.orderedBy(), there.responsible(), "back-of-" + move.id());
-    } catch (InventoryConflictException | NotInInventoryException gone) {
-      // Somebody has just brought it home, or deleted the region.
-      LOG.log(Level.DEBUG, gone.getMessage());
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
-    }
-  }
-
-  private static String cut(String reason) {
-    return reason.substring(0, Math.min(reason.length(), Reasons.LONGEST));
-  }
-
-  /** Orders what is next; false when nothing of it moves, waits or is tried again. */
-  private boolean goesOn(Stored move, Set<String> busy) throws SQLException {
-    // Whoever waits, perhaps for a server that never returns, keeps nobody from another try.
-    return orderNext(move, busy) > 0
-        || triedAgain(move)
-        || count(move, State.MOVING) + count(move, State.WAITING) > 0;
-  }
-
-  /**
-   * A host has one of its clusters moved at a time, whoever ordered it, and none while it copies an
-   * old primary: writers would wait for its cores and disks.
-   */
-  private Set<String> busyHosts(List<Stored> moves) {
-    Set<NodeId> copied = situation.workedOnSince(COPY);
-    return Stream.concat(
-            moves.stream()
-                .flatMap(move -> move.rows().stream())
-                .filter(row -> moves(row) || recovers(row))
-                .flatMap(this::hosts),
-            watching.all().stream()
-                .map(seen -> seen.observations().cluster())
-                .filter(
-                    cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
-                .flatMap(RegionMoves::hosts))
-        .collect(toCollection(HashSet::new));
-  }
-
-  /**
-   * Returns how many move then.
-   *
-   * @param busy the hosts that are to be left alone; those of whoever is ordered are added
-   */
-  private long orderNext(Stored move, Set<String> busy) throws SQLException {
-    long moving = move.rows().stream().filter(RegionMoves::moves).count();
-    int atOnce = atOnce(move.move().clusters());
-    for (Row row : move.rows()) {
-      boolean next =
-          moving < atOnce
-              && row.member().state() == State.WAITING
-              && !row.busy()
-              && hosts(row).noneMatch(busy::contains)
-              && (move.move().kind() == Kind.EVACUATE || isWell(row.home()));
-      if (next && order(move, row)) {
-        moving++;
-        hosts(row).forEach(busy::add);
-      }
-    }
-    return moving;
-  }
-
-  private Stream<String> hosts(Row row) {
-    return watching.cluster(row.home().cluster()).stream()
-        .flatMap(seen -> hosts(seen.observations().cluster()));
-  }
-
-  private static Stream<String> hosts(Cluster cluster) {
-    return cluster.nodes().stream().map(node -> node.replicationAddress().host());
-  }
-
-  /** Whether it moved a moment ago, and its old primary is about to be made a standby. */
-  private boolean recovers(Row row) {
-    ClusterId cluster = row.home().cluster();
-    return row.member().state() == State.MOVED
-        && row.lately()
-        && preflight.lately(cluster).findings().stream()
-            .noneMatch(found -> found.check().equals("no-rejoin-command"))
-        && watching
-            .cluster(cluster)
-            .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
-            .isPresent();
-  }
-
-  /**
-   * How many may move together: one at first, and one more for every two that were quick since the
-   * last that was not. So they never take longer from each other than servers, network and observer
-   * bear. Between continents all take long: quick is whatever took less than twice as long as the
-   * quickest of the same move.
-   */
-  static int atOnce(List<Member> clusters) {
-    List<Course> courses = clusters.stream().flatMap(RegionMoves::course).toList();
-    Duration limit =
-        courses.stream()
-            .filter(Course::moved)
-            .map(course -> course.took().multipliedBy(2))
-            .min(Comparator.naturalOrder())
-            .filter(twice -> twice.compareTo(QUICK) > 0)
-            .orElse(QUICK);
-    long quick =
-        courses.stream()
-            .sorted(Comparator.comparing(Course::endedAt).reversed())
-            .takeWhile(course -> course.moved() && course.took().compareTo(limit) <= 0)
-            .count();
-    return (int) Math.min(MOST_AT_ONCE, 1 + quick / 2);
-  }
-
-  private record Course(Instant endedAt, Duration took, boolean moved) {}
-
-  private static Stream<Course> course(Member member) {
-    Instant begun = member.begunAt();
-    Instant ended = member.endedAt();
-    return begun == null || ended == null
-        ? Stream.empty()
-        : Stream.of(
-            new Course(ended, Duration.between(begun, ended), member.state() == State.MOVED));
-  }
-
-  /**
-   * Whether one that was left behind is ordered again, or may be in a moment: a server, or whoever
-   * led, may only have been busy.
-   */
-  private boolean triedAgain(Stored move) throws SQLException {
-    boolean open = false;
-    for (Row row : move.rows()) {
-      if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
-        boolean could = couldMove(move.move(), row.home());
-        if (could) {
-          store.again(move, row);
-        }
-        open |= could || row.lately();
-      }
-    }
-    return open;
-  }
-
-  /** One that hangs does not keep the others from having their turn. */
-  private static boolean moves(Row row) {
-    return row.member().state() == State.MOVING && !row.hangs();
-  }
-
-  private static long count(Stored move, State state) {
-    return move.rows().stream().filter(row -> row.member().state() == state).count();
-  }
-
-  private boolean couldMove(RegionMove move, Home home) {
-    return watching
-        .cluster(home.cluster())
-        .map(seen -> switchOver(move.kind(), move.drill(), home, seen, situation.closed()))
-        .filter(decision -> decision.outcome() == Outcome.SWITCH_OVER)
-        .isPresent();
-  }
-
-  /** Whether the old home and its standbys stream again: before that the order is refused. */
-  private boolean isWell(Home home) {
-    return watching
-        .cluster(home.cluster())
-        .map(situation::snapshot)
-        .filter(seen -> SwitchoverTargets.keepsUp(seen, home.node()))
-        .isPresent();
-  }
-
-  /** Whether it has its turn: one that somebody else works on leaves it to the next. */
-  private boolean order(Stored move, Row row) throws SQLException {
-    boolean back = move.move().kind() == Kind.RETURN;
-    String reason =
-        (back ? "bringing home " : "emptying ") + move.move().place() + ": " + move.move().reason();
-    boolean practises =
-        inventory
-            .cluster(row.home().cluster())
-            .filter(cluster -> practises(move.move().kind(), move.move().drill(), cluster))
-            .isPresent();
-    Ordering.Request order =
-        new Ordering.Request(
-            row.member().cluster(),
-            practises ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER,
-            back ? row.member().home() : null,
-            List.of(),
-            cut(reason));
-    try {
-      ordering.place(order, move.move().orderedBy(), move.responsible(), move.key(row));
-      return true;
-    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
-      // Another order of the cluster runs, or its inventory has just changed.
-      LOG.log(Level.DEBUG, later.getMessage());
-      return false;
-    } catch (ControlDatabaseException away) {
-      throw new SQLException(away.getMessage(), away);
-    }
   }
 }

@@ -98,6 +98,7 @@ class CarriedOutMovesIT extends ThreeClusters {
 
   private final PassingTime time = new PassingTime();
   private RegionMoves moves;
+  private MoveSchedule schedule;
 
   @BeforeEach
   void allDoWell() {
@@ -111,7 +112,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     third = false;
     deleted = "";
     time.passed = Duration.ZERO;
-    moves = moves();
+    assemble();
     time.passed = LONG_WATCHED;
   }
 
@@ -128,11 +129,11 @@ class CarriedOutMovesIT extends ThreeClusters {
     lags.put(home(1), 17L << 20);
     UUID id = begin(Kind.RETURN);
 
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsOnly(State.WAITING);
 
     lags.clear();
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVING, State.WAITING, State.WAITING);
   }
 
@@ -141,12 +142,12 @@ class CarriedOutMovesIT extends ThreeClusters {
     empty();
     silent.addAll(List.of(home(2), home(3)));
     UUID id = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     end(1, "REFUSED", away(1));
     assertThat(states(id)).containsExactly(State.LEFT, State.WAITING, State.WAITING);
 
-    moves.tend();
-    moves.tend();
+    schedule.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.MOVING, State.WAITING, State.WAITING);
   }
@@ -157,13 +158,13 @@ class CarriedOutMovesIT extends ThreeClusters {
     empty();
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
-    moves.tend();
+    schedule.tend();
 
     primary(1, away(1));
-    moves.tend();
-    moves.tend();
+    schedule.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
     assertThat(move(id).rows()).extracting(Row::attempt).containsOnly(1);
@@ -180,7 +181,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID id = begin(Kind.RETURN);
 
     replaced(1, 2, away(1), second);
-    moves.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
     assertThat(move(id).move().clusters().getFirst().operation()).isNull();
@@ -246,7 +247,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     empty();
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("goes on: hold it first");
     moves.hold(id, true, ANN);
     assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("is on its way now");
@@ -262,10 +263,10 @@ class CarriedOutMovesIT extends ThreeClusters {
     assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("has ended");
 
     moves.tryAgain(id, ANN);
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.WAITING);
     silent.clear();
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVED, State.MOVING);
   }
 
@@ -274,15 +275,15 @@ class CarriedOutMovesIT extends ThreeClusters {
   void clustersThatShareAHostMoveOneAfterTheOther() throws SQLException {
     sharing = true;
     UUID id = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", away(1));
     degraded.add(cluster(1));
 
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVED, State.WAITING, State.WAITING);
 
     degraded.clear();
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
   }
 
@@ -294,8 +295,8 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID eu = begin(Kind.EVACUATE);
     UUID us = moves.begin(request(Kind.EVACUATE, "us"), ANN, Set.of("ann"), null);
 
-    moves.tend();
-    moves.tend();
+    schedule.tend();
+    schedule.tend();
     assertThat(states(eu)).containsExactly(State.MOVING, State.WAITING);
     assertThat(states(us)).containsExactly(State.WAITING);
   }
@@ -303,11 +304,11 @@ class CarriedOutMovesIT extends ThreeClusters {
   @Test
   void clustersWithHostsOfTheirOwnDoNotWaitForOneAnother() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", away(1));
     degraded.add(cluster(1));
 
-    moves.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
   }
@@ -319,7 +320,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID failover = new UUID(6, 1);
     failOver(failover, 1, null);
 
-    moves.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.WAITING, State.MOVING, State.WAITING);
     assertThat(move(id).move().clusters().getFirst().said())
@@ -327,7 +328,7 @@ class CarriedOutMovesIT extends ThreeClusters {
 
     completed(failover);
     primary(1, away(1));
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).startsWith(State.MOVED);
   }
 
@@ -335,25 +336,25 @@ class CarriedOutMovesIT extends ThreeClusters {
   @Test
   void aRegionIsEmptyOnceWhoeverArrivedThereHasLeftAsWell() throws SQLException {
     UUID eu = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     UUID there = operation(eu, 1);
     failOver(there, 1, away(1));
     UUID us = moves.begin(request(Kind.EVACUATE, "us"), ANN, Set.of("ann"), null);
 
-    moves.tend();
+    schedule.tend();
     assertThat(move(us).move().state()).isEqualTo(Progress.MOVING);
     assertThat(states(us)).isEmpty();
 
     completed(there);
     primary(1, away(1));
-    moves.tend();
+    schedule.tend();
     assertThat(states(us)).containsExactly(State.MOVING);
     assertThat(move(us).move().clusters().getFirst().home()).isEqualTo("us1");
 
     execute("insert into region values ('ap', 'Ap', 0, 0, 'ap', 0)");
     node(1, new UUID(4, 1), "ap");
     end(1, "COMPLETED", new UUID(4, 1));
-    moves.tend();
+    schedule.tend();
     assertThat(move(us).move().state()).isEqualTo(Progress.DONE);
   }
 
@@ -368,7 +369,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     moves.tryAgain(id, ANN);
     assertThat(states(id)).startsWith(State.MOVED);
 
-    moves.tend();
+    schedule.tend();
 
     assertThat(states(id)).containsExactly(State.MOVING, State.WAITING, State.WAITING);
   }
@@ -376,16 +377,16 @@ class CarriedOutMovesIT extends ThreeClusters {
   @Test
   void aMoveThatIsHeldEndsOnceAllHaveMoved() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     moves.hold(id, true, ANN);
     end(1, "COMPLETED", away(1));
-    moves.tend();
+    schedule.tend();
     assertThat(states(id)).containsExactly(State.MOVED, State.WAITING, State.WAITING);
     assertThat(move(id).move().state()).isEqualTo(Progress.HELD);
 
     primary(2, away(2));
     primary(3, away(3));
-    moves.tend();
+    schedule.tend();
 
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
   }
@@ -395,7 +396,7 @@ class CarriedOutMovesIT extends ThreeClusters {
   void aRegionIsNotEmptiedWhileAClusterIsOnItsWayThere() throws SQLException {
     empty();
     UUID back = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
 
     assertThatThrownBy(() -> begin(Kind.EVACUATE))
         .isInstanceOf(InventoryConflictException.class)
@@ -424,7 +425,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     }
     silent.addAll(List.of(home(2), home(3)));
     UUID back = moves.begin(domain(Kind.RETURN), ANN, Set.of("ann"), null);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
 
     UUID again = begin(Kind.EVACUATE);
@@ -440,11 +441,11 @@ class CarriedOutMovesIT extends ThreeClusters {
         .hasMessageContaining("by move %s, and clusters were left behind".formatted(back));
     moves.tryAgain(back, ANN);
     silent.clear();
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.MOVED, State.LEFT, State.MOVING);
     end(3, "COMPLETED", home(3));
     end(1, "COMPLETED", away(1));
-    moves.tend();
+    schedule.tend();
 
     assertThatThrownBy(() -> moves.tryAgain(back, ANN))
         .hasMessageContaining("eu is closed already, by move " + again);
@@ -458,12 +459,12 @@ class CarriedOutMovesIT extends ThreeClusters {
     empty();
     silent.addAll(List.of(home(2), home(3)));
     begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
     UUID again = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", away(1));
-    moves.tend();
+    schedule.tend();
     assertThat(move(again).move().state()).isEqualTo(Progress.DONE);
 
     UUID back = begin(Kind.RETURN);
@@ -487,7 +488,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     leaves("ap", away(1));
     moves.begin(request(Kind.RETURN, "ap"), ANN, Set.of("ann"), null);
     silent.clear();
-    moves.tend();
+    schedule.tend();
 
     assertThat(move(back).move().clusters())
         .extracting(Member::home, Member::state)
@@ -519,10 +520,10 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID id = moves.begin(all, ANN, Set.of("ann"), null);
     assertThat(store.closed()).containsExactlyInAnyOrder("eu", "ap");
     for (int number = 1; number <= 3; number++) {
-      moves.tend();
+      schedule.tend();
       end(number, "COMPLETED", away(number));
     }
-    moves.tend();
+    schedule.tend();
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
 
     assertThatThrownBy(() -> begin(Kind.RETURN)).hasMessageContaining("emptied together with ap");
@@ -557,7 +558,7 @@ class CarriedOutMovesIT extends ThreeClusters {
   void whoeverLeavesWhileTheRegionIsBroughtHomeComesBack() throws SQLException {
     UUID there = begin(Kind.EVACUATE);
     for (int number = 1; number <= 2; number++) {
-      moves.tend();
+      schedule.tend();
       failOver(operation(there, number), number, away(number));
       execute("update failover set started_at = started_at - interval '31 s'");
     }
@@ -565,7 +566,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     failOver(lost, 3, null);
 
     UUID back = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.WAITING, State.WAITING, State.WAITING);
 
     completed(operation(there, 1));
@@ -574,7 +575,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     end(2, "ABANDONED", home(2));
     execute("update failover set state = 'COMPLETED' where id = '%s'".formatted(lost));
     primary(3, away(3));
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.MOVING, State.MOVED, State.WAITING);
   }
 
@@ -582,15 +583,15 @@ class CarriedOutMovesIT extends ThreeClusters {
   @Test
   void whomPatroniMovesWhileTheRegionIsBroughtHomeComesBack() throws SQLException {
     UUID there = begin(Kind.EVACUATE);
-    moves.tend();
+    schedule.tend();
     execute("update operation set handed_over_at = clock_timestamp() - interval '31 s'");
 
     UUID back = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.WAITING);
 
     end(1, "COMPLETED", away(1));
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.MOVING);
   }
 
@@ -611,9 +612,9 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID back = begin(Kind.RETURN);
 
     assertThat(store.closed()).isEmpty();
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
-    moves.tend();
+    schedule.tend();
     assertThat(states(back)).containsExactly(State.MOVED, State.MOVING, State.WAITING);
     assertThatThrownBy(() -> begin(Kind.RETURN)).hasMessage("There is no region eu.");
   }
@@ -624,10 +625,10 @@ class CarriedOutMovesIT extends ThreeClusters {
     empty();
     lags.putAll(Map.of(home(1), 17L << 20, home(2), 17L << 20, home(3), 17L << 20));
     UUID eu = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     moves.begin(request(Kind.EVACUATE, "us"), ANN, Set.of("ann"), null);
     lags.clear();
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
     end(2, "COMPLETED", home(2));
     assertThat(states(eu)).containsExactly(State.MOVED, State.MOVED, State.WAITING);
@@ -635,7 +636,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     UUID back = moves.begin(request(Kind.RETURN, "us"), ANN, Set.of("ann"), null);
 
     assertThat(states(back)).as("the third goes to eu yet").isEmpty();
-    moves.tend();
+    schedule.tend();
     assertThat(states(eu)).containsExactly(State.MOVED, State.MOVED, State.MOVING);
   }
 
@@ -649,15 +650,15 @@ class CarriedOutMovesIT extends ThreeClusters {
     leaves("us", THIRD);
     silent.add(away(1));
     UUID older = moves.begin(request(Kind.RETURN, "us"), ANN, Set.of("ann"), null);
-    moves.tend();
+    schedule.tend();
     assertThat(states(older)).containsExactly(State.WAITING);
 
     UUID home = begin(Kind.RETURN);
-    moves.tend();
+    schedule.tend();
     end(1, "COMPLETED", home(1));
     silent.clear();
-    moves.tend();
-    moves.tend();
+    schedule.tend();
+    schedule.tend();
 
     assertThat(states(home)).containsExactly(State.MOVED);
     assertThat(states(older)).isEmpty();
@@ -682,17 +683,17 @@ class CarriedOutMovesIT extends ThreeClusters {
     practising.add(cluster(1));
     Moving.Request drill = new Moving.Request(Kind.EVACUATE, "eu", false, "x".repeat(2000), true);
     UUID there = moves.begin(drill, ANN, Set.of("ann"), null);
-    moves.tend();
+    schedule.tend();
     assertThat(kind(there, 1)).isEqualTo(Operation.Kind.DRILL);
     end(1, "COMPLETED", away(1));
     primary(2, away(2));
     moves.hold(there, true, ANN);
     moves.end(there, ANN);
 
-    moves = moves();
-    moves.tend();
-    moves.tend();
-    moves.tend();
+    assemble();
+    schedule.tend();
+    schedule.tend();
+    schedule.tend();
 
     RegionMove back = moves.moves().getFirst();
     assertThat(moves.moves()).extracting(RegionMove::id).containsExactly(back.id(), there);
@@ -714,15 +715,15 @@ class CarriedOutMovesIT extends ThreeClusters {
     begin(Kind.RETURN);
     Moving.Request drill = new Moving.Request(Kind.EVACUATE, "eu", false, "to see", true);
     moves.begin(drill, ANN, Set.of("ann"), null);
-    moves.tend();
-    moves.tend();
+    schedule.tend();
+    schedule.tend();
 
     UUID back = moves.moves().getFirst().id();
     assertThat(states(back)).containsExactly(State.MOVING, State.WAITING, State.WAITING);
     assertThat(kind(back, 1)).isEqualTo(Operation.Kind.SWITCHOVER);
 
     end(1, "COMPLETED", home(1));
-    moves.tend();
+    schedule.tend();
     assertThat(kind(back, 2)).as("Patroni knows no drills").isEqualTo(Operation.Kind.SWITCHOVER);
   }
 
@@ -765,7 +766,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     for (int number = 1; number <= 3; number++) {
       primary(number, away(number));
     }
-    moves.tend();
+    schedule.tend();
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
   }
 
@@ -856,7 +857,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     primary(number, primary);
   }
 
-  private RegionMoves moves() {
+  private void assemble() {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
     Journal journal = new Journal(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
@@ -882,17 +883,12 @@ class CarriedOutMovesIT extends ThreeClusters {
             journal,
             ids,
             () -> {});
-    return new RegionMoves(
-        inventory,
-        watching,
-        situation,
-        Preflight.NONE,
-        new Away(),
-        watching,
-        orders,
-        store,
-        journal,
-        ids);
+    moves =
+        new RegionMoves(
+            inventory, watching, situation, Preflight.NONE, new Away(), store, journal, ids);
+    schedule =
+        new MoveSchedule(
+            moves, store, orders, inventory, watching, situation, Preflight.NONE, watching);
   }
 
   private ClusterObserved seen(int number) {

@@ -53,8 +53,8 @@ class RegionMovesTest {
     List<Member> moved =
         IntStream.range(0, each.size()).mapToObj(i -> member(i, each.get(i))).toList();
 
-    assertThat(RegionMoves.atOnce(moved)).isEqualTo(atOnce);
-    assertThat(RegionMoves.atOnce(moved.reversed())).as("in any order").isEqualTo(atOnce);
+    assertThat(MoveSchedule.atOnce(moved)).isEqualTo(atOnce);
+    assertThat(MoveSchedule.atOnce(moved.reversed())).as("in any order").isEqualTo(atOnce);
   }
 
   /** Cluster 1 is at home in eu, and was a guest in uk when that was emptied as well. */
