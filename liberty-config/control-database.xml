@@ -37,7 +37,7 @@
                        agedTimeout="10m" purgePolicy="EntirePool"/>
     <!--
       read_only_sql_transaction: it failed over, and this is a session with the old server, which has become a standby.
-      That answers, so that no validation would ever end it.
+      That answers, so that no validation would ever end it. ControlAddress raises it where the old one still takes writes.
     -->
     <identifyException sqlState="25006" as="StaleConnection"/>
     <properties.postgresql
@@ -54,6 +54,25 @@
         tcpKeepAlive="true"
         prepareThreshold="${failover.db.prepare.threshold}"
         applicationName="failover-dashboard"/>
+  </dataSource>
+
+  <!-- Each connection is a new one, so that it shows where the address leads now. -->
+  <dataSource id="controlUnpooled" jndiName="jdbc/control-unpooled" isolationLevel="TRANSACTION_READ_COMMITTED">
+    <jdbcDriver libraryRef="postgresql"/>
+    <connectionManager minPoolSize="0" maxPoolSize="2" connectionTimeout="2s" agedTimeout="0"/>
+    <properties.postgresql
+        serverName="${failover.db.host}"
+        portNumber="${failover.db.port}"
+        databaseName="${failover.db.name}"
+        user="${failover.db.user}"
+        password="${failover.db.password}"
+        sslMode="${failover.db.tls}"
+        sslRootCert="${failover.db.ca.file}"
+        connectTimeout="2s"
+        loginTimeout="2s"
+        socketTimeout="2s"
+        prepareThreshold="0"
+        applicationName="failover-dashboard-address"/>
   </dataSource>
 
   <!--

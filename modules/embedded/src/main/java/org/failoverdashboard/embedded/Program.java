@@ -189,6 +189,7 @@ public final class Program implements AutoCloseable {
     if (database != null) {
       environment.put("FAILOVER_DB_HOST", "127.0.0.1");
       environment.put("FAILOVER_DB_PORT", Integer.toString(database.port()));
+      environment.put("FAILOVER_DB_ADDRESS_CHECK_SECONDS", "0");
       environment.put("FAILOVER_DB_NAME", ControlRoles.DATABASE);
       environment.put("FAILOVER_DB_USER", ControlRoles.DAILY);
       environment.put("FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlRoles.DAILY));

@@ -1,6 +1,9 @@
 package org.failoverdashboard.web.fleet;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -9,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -45,6 +49,28 @@ final class ControlDatabase implements AutoCloseable {
         "postgres", "create role failover login password '" + secrets.controlPassword() + "'");
     database.execute("postgres", "create database failover owner failover");
     return database;
+  }
+
+  /** Starts a copy that streams from this one, which is stopped for a moment. */
+  ControlDatabase standby(Path data, Time time) throws IOException {
+    server.stop(StopMode.FAST);
+    Path from = server.dataDirectory();
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, data.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    server.start();
+    PostgresServer copy =
+        new PostgresServer(
+            PostgresSettings.of(
+                "standby", data, PortAllocator.shared().next(), secrets.controlPassword()),
+            time);
+    copy.markStandby(
+        "host=127.0.0.1 port=%d user=postgres password=%s"
+            .formatted(server.port(), secrets.controlPassword()));
+    copy.start();
+    return new ControlDatabase(copy, secrets);
   }
 
   PostgresServer server() {

@@ -1,0 +1,120 @@
+package org.failoverdashboard.web.start;
+
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.Resource;
+import jakarta.ejb.ConcurrencyManagement;
+import jakarta.ejb.ConcurrencyManagementType;
+import jakarta.ejb.Singleton;
+import jakarta.ejb.Startup;
+import jakarta.ejb.Timeout;
+import jakarta.ejb.TimerConfig;
+import jakarta.ejb.TimerService;
+import jakarta.ejb.TransactionAttribute;
+import jakarta.ejb.TransactionAttributeType;
+import jakarta.inject.Inject;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the control database's address to another server. Sessions outlive a name or a proxy that
+ * is turned, and an old server that nobody stopped goes on taking their writes: one observer would
+ * lead there while another leads on the new one. So a new session is asked every few seconds on
+ * which timeline it is, and where that is another, all sessions are given up.
+ */
+@Singleton
+@Startup
+@ConcurrencyManagement(ConcurrencyManagementType.BEAN)
+@TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
+public class ControlAddress {
+  private static final Logger LOG = System.getLogger(ControlAddress.class.getName());
+
+  /**
+   * A promotion begins another timeline, a restart does not; it heads the name of each file of WAL,
+   * which every role may ask for, and no standby tells (PostgreSQL manual, 9.28.3 and 26.3.6).
+   */
+  private static final String TIMELINE =
+      """
+      select case when not pg_is_in_recovery()
+                  then left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) end
+      """;
+
+  /** What {@code control-database.xml} has Liberty empty its pool for. */
+  private static final String STALE = "25006";
+
+  private static final String GIVE_UP =
+      "do $$ begin raise sqlstate '%s' using message = 'the control database has moved'; end $$"
+          .formatted(STALE);
+
+  @Resource(lookup = "jdbc/control", shareable = false)
+  private DataSource pool;
+
+  @Resource(lookup = "jdbc/control-unpooled", shareable = false)
+  private DataSource unpooled;
+
+  @Inject
+  @ConfigProperty(name = "failover.db.address.check.seconds", defaultValue = "5")
+  private int seconds;
+
+  @Inject private ControlDatabase database;
+  @Resource private TimerService timers;
+
+  /** Of the server that the pool has its sessions with; null until one has told it. */
+  private volatile @Nullable String known;
+
+  @PostConstruct
+  void start() {
+    if (seconds > 0) {
+      timers.createIntervalTimer(0, seconds * 1_000L, new TimerConfig("address", false));
+    }
+  }
+
+  @Timeout
+  void check() {
+    if (!database.migrated()) {
+      return;
+    }
+    try {
+      String before = known == null ? timeline(pool) : known;
+      String now = timeline(unpooled);
+      if (now != null && !now.equals(before)) {
+        giveUpSessions();
+        LOG.log(
+            Level.WARNING,
+            "The control database has failed over: its address leads to a server on timeline {0}."
+                + " All sessions with the one before are given up; see that it is stopped.",
+            Long.toString(Long.parseLong(now, 16)));
+      }
+      known = now == null ? before : now;
+    } catch (SQLException away) {
+      // Whoever needs it tells that.
+      LOG.log(Level.DEBUG, "Where the control database's address leads is not known now", away);
+    }
+  }
+
+  private static @Nullable String timeline(DataSource server) throws SQLException {
+    try (Connection connection = server.getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(TIMELINE)) {
+      return row.next() ? row.getString(1) : null;
+    }
+  }
+
+  private void giveUpSessions() throws SQLException {
+    try (Connection connection = pool.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute(GIVE_UP);
+    } catch (SQLException refused) {
+      if (!STALE.equals(refused.getSQLState())) {
+        throw refused;
+      }
+    }
+  }
+}

@@ -1,0 +1,118 @@
+package org.failoverdashboard.web.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.embedded.LibertyServer;
+import org.failoverdashboard.embedded.LibertySettings;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.lab.FaultProxy;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The control database is failed over by turning its name to a promoted copy, and nobody stops the
+ * old server, which goes on taking writes.
+ */
+@Tag("long")
+final class ControlDatabaseMovesIT {
+  private static final String OLD = "127.0.201.1";
+  private static final String NEW = "127.0.202.1";
+  private static final Duration START = Duration.ofMinutes(4);
+
+  /** Far less than the ten minutes for which the pool keeps a session. */
+  private static final Duration SOON = Duration.ofSeconds(40);
+
+  private static final String SESSIONS =
+      "select pid from pg_stat_activity where application_name = 'failover-dashboard'";
+
+  @TempDir private Path directory;
+  private final Time time = new SystemTime();
+  private final Await await = new Await(time);
+
+  @Test
+  void theObserverLeavesTheOldServerAndLeadsOnTheNewOne() throws IOException {
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    ProgramSecrets secrets = ProgramSecrets.in(directory);
+    int port = PortAllocator.shared().next();
+    try (ControlDatabase old = ControlDatabase.start(directory, secrets, time);
+        ControlDatabase standby = old.standby(directory.resolve("standby"), time);
+        FaultProxy _ = at(OLD, port, old);
+        FaultProxy _ = at(NEW, port, standby);
+        LibertyServer observer = observer(old, secrets, port)) {
+      nameLeadsTo(OLD);
+      observer.start();
+      await.until("it has its tables", START, () -> hasLease(old) && hasLease(standby));
+      await.until("it leads", START, () -> old.leader().isPresent());
+
+      assertThat(standby.rows("select pg_promote()")).containsExactly("t");
+      await.until("the copied lease has run out", () -> standby.leader().isEmpty());
+      assertThat(old.leader()).as("while the name leads there").contains("one");
+      nameLeadsTo(NEW);
+
+      await.until("it leads on the new server", SOON, () -> standby.leader().isPresent());
+      await.until(
+          "it has left the old one",
+          SOON,
+          () -> old.leader().isEmpty() && old.rows(SESSIONS).isEmpty());
+      assertThat(observer.log()).content().containsOnlyOnce("The control database has failed over");
+    }
+  }
+
+  private static boolean hasLease(ControlDatabase database) {
+    return !database.rows("select 1 from pg_tables where tablename = 'lease'").isEmpty();
+  }
+
+  private FaultProxy at(String address, int port, ControlDatabase database) {
+    return FaultProxy.forClientsAt(new HostPort(address, port), database.server().address(), time);
+  }
+
+  private void nameLeadsTo(String address) throws IOException {
+    Files.write(
+        directory.resolve("hosts"),
+        List.of(
+            "127.0.0.1 localhost " + InetAddress.getLocalHost().getHostName(),
+            address + " control.lab"));
+  }
+
+  /** Without a Redis, which no decision reads. */
+  private LibertyServer observer(ControlDatabase database, ProgramSecrets secrets, int port) {
+    Map<String, String> environment = new HashMap<>(database.environment());
+    environment.put("FAILOVER_OBSERVER", "one");
+    environment.put("FAILOVER_ADMIN_PASSWORD", secrets.adminPassword());
+    environment.put("FAILOVER_SECRET_KEY", secrets.secretKey());
+    environment.put("FAILOVER_DB_HOST", "control.lab");
+    environment.put("FAILOVER_DB_PORT", Integer.toString(port));
+    environment.put("FAILOVER_REDIS_URL", "redis://127.0.0.1:" + PortAllocator.shared().next());
+    PortAllocator ports = PortAllocator.shared();
+    LibertySettings build =
+        LibertySettings.ofBuild(
+            Fleet.REPOSITORY, directory.resolve("one"), ports.next(), ports.next());
+    return new LibertyServer(
+        new LibertySettings(
+            build.home(),
+            build.userDirectory(),
+            build.outputDirectory(),
+            build.httpPort(),
+            build.httpsPort(),
+            environment,
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-Djdk.net.hosts.file=" + directory.resolve("hosts"),
+                "-Dsun.net.inetaddr.ttl=1")),
+        time);
+  }
+}
