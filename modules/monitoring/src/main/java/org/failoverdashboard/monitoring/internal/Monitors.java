@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +68,9 @@ final class Monitors implements LiveState, Watching, Announcer {
   private final Map<NodeId, Running> running = new ConcurrentHashMap<>();
   private final Map<ClusterId, Writing> writing = new ConcurrentHashMap<>();
 
+  /** When each server was started, as it said last. */
+  private final Map<NodeId, Instant> started = new ConcurrentHashMap<>();
+
   Monitors(
       Inventory inventory,
       NodeConnector connector,
@@ -112,6 +116,7 @@ final class Monitors implements LiveState, Watching, Announcer {
       if (!wanted.contains(gone)) {
         stop(gone);
         control.forget(gone);
+        started.remove(gone);
       }
     }
   }
@@ -143,6 +148,22 @@ final class Monitors implements LiveState, Watching, Announcer {
   private void warm(Collection<Node> nodes) {
     for (Node node : nodes) {
       startThread("warm-" + node.name(), () -> warm(node));
+    }
+  }
+
+  /**
+   * A standby that is back does not wait for its turn: it may be needed at once, and has just ended
+   * its control connection. That is found out by the first use, so that the second opens one.
+   */
+  private void warmIfRestarted(Node node, ServerState state) {
+    Instant before = started.put(node.id(), state.startedAt());
+    if (before != null && !before.equals(state.startedAt()) && state.inRecovery()) {
+      startThread(
+          "warm-" + node.name(),
+          () -> {
+            warm(node);
+            warm(node);
+          });
     }
   }
 
@@ -235,6 +256,7 @@ final class Monitors implements LiveState, Watching, Announcer {
     if (result instanceof ProbeResult.Answered answered && answered.state().timeline() > 0) {
       histories.seenOn(
           node, answered.state().timeline(), (read, history) -> watch.told(read.id(), history));
+      warmIfRestarted(node, answered.state());
     }
   }
 
@@ -396,6 +418,10 @@ final class Monitors implements LiveState, Watching, Announcer {
         statement.execute(WAIT_FOR_NOTHING);
       } catch (SQLException withoutPlpgsql) {
         // Somebody dropped the language: the steps do without, too.
+      }
+      // The first look on a connection is another statement than all later ones.
+      if (!probe.knows(connection)) {
+        probe.look(connection);
       }
       return probe.look(connection);
     }

@@ -125,6 +125,11 @@ final class Probe {
     }
   }
 
+  /** Whether it has looked by that connection before. */
+  boolean knows(Connection connection) {
+    return servers.containsKey(connection);
+  }
+
   private ServerState lookOnce(Connection connection, Known known) throws SQLException {
     ProbeStatement.Sources sources = sources(connection);
     long sent = time.nanoTime();

@@ -74,6 +74,27 @@ class MonitorsIT {
     assertThat(connector.salted().size()).isEqualTo(1);
   }
 
+  /** Nobody has a turn here: one session is the monitor's, the other one is to act by. */
+  @Test
+  void aStandbyThatIsBackHasItsControlConnectionAtOnce() {
+    watched.standby().server().restart();
+
+    watched.await(_ -> ownSessions(watched.standby()) == 2);
+  }
+
+  private static int ownSessions(LabNode node) {
+    String own =
+        "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
+    try (Connection connection = node.server().connect("postgres");
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(own)) {
+      row.next();
+      return row.getInt(1);
+    } catch (SQLException failure) {
+      throw new AssertionError("asking " + node.name(), failure);
+    }
+  }
+
   @RepeatedTest(5)
   void aPrimaryWhoseHostIsKilledIsDeadAtOnce() {
     watched.pause(Duration.ofMillis(300));
