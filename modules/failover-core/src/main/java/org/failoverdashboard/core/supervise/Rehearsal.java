@@ -5,10 +5,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Reading;
+import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.plan.Claim;
@@ -20,8 +22,17 @@ import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
-import org.failoverdashboard.core.plan.SwitchoverReport;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.Observation;
+import org.failoverdashboard.monitoring.api.ProbeResult;
+import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
@@ -29,13 +40,44 @@ import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole failover, or switchover, with pretended servers, records and reports: nothing of it runs
- * for the first time when it counts, and nothing outside is touched.
+ * The loss of a primary, a whole failover and a switchover, with pretended servers and records, and
+ * an incident that nobody hears of: nothing of it runs for the first time when it counts, and
+ * nothing outside is touched.
  */
 final class Rehearsal {
   private static final UUID NOBODYS = new UUID(0, 0);
 
   private Rehearsal() {}
+
+  /** All that comes before the claim: the witnesses, the rules, the turn, the incident. */
+  static void ofLoss(Snapshot snapshot, Watching watching, Time time) {
+    ClusterObservations lost = snapshot.observations();
+    for (NodeObservations node : snapshot.observations().nodes()) {
+      ProbeResult result =
+          node.current()
+              .filter(ServerState::inRecovery)
+              .<ProbeResult>map(ProbeResult.Answered::new)
+              .orElseGet(() -> new ProbeResult.Failed(FailureKind.REFUSED, ""));
+      lost =
+          lost.after(
+              new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
+    }
+    Diagnosis diagnosis = watching.diagnosisOf(lost);
+    new Snapshot(lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
+        .decide();
+    Decision decision = snapshot.ifPrimaryDied().decide();
+    new Precedence()
+        .wait(lost.cluster(), List.of(new ClusterObserved(lost, diagnosis)), snapshot.nowNanos());
+    OpenIncident unheard = incident(time);
+    unheard.suspected(diagnosis);
+    unheard.confirmed(decision, diagnosis.evidence());
+  }
+
+  private static OpenIncident incident(Time time) {
+    Journal unheard = new Journal(_ -> {}, () -> NOBODYS, time);
+    return new OpenIncident(
+        NOBODYS, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
+  }
 
   /** Ends as a failover would end whose every step succeeds. */
   static Ending of(Electorate electorate, Together together, Time time)
@@ -51,7 +93,8 @@ final class Rehearsal {
     Claim claim = claim(electorate, target.id());
     Servers servers = new PretendedServers(electorate);
     Failover failover = failover(claim, servers, together, time);
-    return new Switchover(claim, target, servers, new NoReport(), failover, time).begin();
+    return new Switchover(claim, target, servers, incident(time).report("", 0), failover, time)
+        .begin();
   }
 
   private static Claim claim(Electorate electorate, @Nullable NodeId target) {
@@ -64,7 +107,7 @@ final class Rehearsal {
         servers,
         new NoLedger(),
         together,
-        new NoReport(),
+        incident(time).report("", 0),
         new NoObjection(),
         time,
         Patience.DEFAULT);
@@ -165,41 +208,6 @@ final class Rehearsal {
 
     @Override
     public void abandoned(Claim claim, String reason) {}
-  }
-
-  private static final class NoReport implements SwitchoverReport {
-    @Override
-    public void intended(Step step, Collection<Node> nodes) {}
-
-    @Override
-    public void failed(Step step, Node node, String reason) {}
-
-    @Override
-    public void fenced(String how) {}
-
-    @Override
-    public void notFenced(String why) {}
-
-    @Override
-    public void promoted(Node node, Servers.Promoted promoted, @Nullable Loss loss) {}
-
-    @Override
-    public void writable(Node node) {}
-
-    @Override
-    public void awaitingStandby(Node node) {}
-
-    @Override
-    public void published(Node node) {}
-
-    @Override
-    public void streamingAgain(Collection<Node> streaming, Collection<Node> missing) {}
-
-    @Override
-    public void quiesced(Node primary, Lsn end) {}
-
-    @Override
-    public void released(Node primary, String reason) {}
   }
 
   private static final class NoObjection implements Counsel {

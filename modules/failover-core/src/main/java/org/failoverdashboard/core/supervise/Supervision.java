@@ -131,7 +131,7 @@ public final class Supervision {
       return;
     }
     Snapshot snapshot = situation.snapshot(seen);
-    snapshot.ifPrimaryDied().decide();
+    Rehearsal.ofLoss(snapshot, means.watching(), means.time());
     Optional<Electorate> electorate = Facts.electorate(snapshot);
     if (electorate.isPresent()) {
       Rehearsal.of(electorate.get(), means.together(), means.time());
