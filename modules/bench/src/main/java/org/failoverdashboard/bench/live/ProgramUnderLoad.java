@@ -42,7 +42,6 @@ final class ProgramUnderLoad implements AutoCloseable {
   private final Environment environment;
   private final NodeServers servers;
   private final List<Program> programs = new ArrayList<>();
-  private Duration readyAfter = Duration.ZERO;
 
   private ProgramUnderLoad(
       Path directory, int nodes, NodeServers servers, Environment environment) {
@@ -58,11 +57,9 @@ final class ProgramUnderLoad implements AutoCloseable {
     NodeServers servers = kind.servers(sizes(nodes, kind.count()), directory, environment.time());
     ProgramUnderLoad stage = new ProgramUnderLoad(directory, nodes, servers, environment);
     try {
-      long begun = environment.time().nanoTime();
       Program program = stage.begin(FIRST, Map.of());
       servers.start();
       program.awaitReady();
-      stage.readyAfter = Duration.ofNanos(environment.time().nanoTime() - begun);
       stage.declare(probeIntervalMs);
       stage.awaitHealthy(stage.first());
       return stage;
@@ -157,7 +154,7 @@ final class ProgramUnderLoad implements AutoCloseable {
     }
   }
 
-  private static long healthy(ProgramClient client) {
+  static long healthy(ProgramClient client) {
     long healthy = 0;
     for (JsonNode cluster : client.get("/api/v1/status").path("clusters")) {
       if (cluster.path("diagnosis").path("kind").asText().equals("HEALTHY")) {
@@ -169,11 +166,6 @@ final class ProgramUnderLoad implements AutoCloseable {
 
   Program first() {
     return programs.getFirst();
-  }
-
-  /** How long the first instance took from its start until it was ready. */
-  Duration readyAfter() {
-    return readyAfter;
   }
 
   /** A way in to an instance. */
