@@ -28,6 +28,16 @@ export function duration(ms) {
   return hours < 48 ? both(hours, "h", minutes % 60, "min") : both(Math.floor(hours / 24), "d", hours % 24, "h");
 }
 
+/**
+ * Steps of an axis of durations: 6 h and not 5 h 33 min, which its room would cut to another figure. None is half of a unit,
+ * and a chart is too low for more than three of them.
+ */
+export const ROUND_MS = [
+  ...[0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500],
+  ...[1, 2, 5, 10, 15, 60, 120, 300, 600, 900, 3_600, 7_200, 10_800, 21_600, 43_200].map((seconds) => seconds * 1000),
+  ...[1, 2, 5, 10, 20, 50, 100, 200, 500].map((days) => days * 86_400_000),
+];
+
 const both = (many, unit, rest, smaller) => `${many} ${unit}${rest === 0 ? "" : ` ${rest} ${smaller}`}`;
 
 /** From here on nobody reads milliseconds. */

@@ -16,7 +16,7 @@ import { Appointments, SetSwitchover } from "../parts/appointments.js";
 import { Charts } from "../parts/charts.js";
 import { feed } from "../parts/feed.js";
 import { Maintenance, Pause, TakeOver } from "../parts/hands-off.js";
-import { nodeTable, ordered } from "../parts/node-table.js";
+import { nodeTable, ordered, troubles } from "../parts/node-table.js";
 import { observers } from "../parts/observers.js";
 import { alertsOf, asked } from "../parts/open-alerts.js";
 import { Order } from "../parts/order.js";
@@ -73,6 +73,7 @@ function draw(state, now) {
   show(place("topology"), topology(cluster, then ? null : now));
   observers(place("observers"), state.observers, name, now);
   nodes(ordered(cluster).map((node) => ({ node, cluster })), now);
+  show(place("node-troubles"), troubles(ordered(cluster)));
   point();
   feed(place("events"), past ? past.merged(state.events) : state.events.filter(({ stream }) => stream === `cluster:${name}`), now, true);
   if (declared) show(place("policy"), policy(declared.policy, name));

@@ -3,7 +3,7 @@
 import uPlot from "uplot";
 import { colour, onTheme } from "../lib/colours.js";
 import { h } from "../lib/dom.js";
-import { bytes, clock, duration } from "../lib/format.js";
+import { bytes, clock, duration, ROUND_MS } from "../lib/format.js";
 import { KEPT, position, Samples } from "../lib/samples.js";
 
 /** Told apart by dashes as well as by colour. */
@@ -107,7 +107,7 @@ export function drawn(value, names, target) {
     scales: { y: { range: (_, low, high) => [0, Math.max(high ?? 0, 1) * 1.1] } },
     axes: [
       { ...axis, size: 26, space: 60 },
-      { ...axis, size: 62, space: 34, values: (_, ticks) => ticks.map(value), ...(value === bytes && { incrs: DOUBLED }) },
+      { ...axis, size: 62, space: 34, values: (_, ticks) => ticks.map(value), incrs: value === bytes ? DOUBLED : ROUND_MS },
     ],
     series: [
       { label: "Time", value: (_, seconds) => (seconds === null ? "–" : clock(seconds * 1000)) },

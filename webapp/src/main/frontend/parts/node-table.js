@@ -39,6 +39,12 @@ export function nodeTable(holder, place) {
     showList(body, entries, ({ node }) => node.id, ({ node, cluster }) => cluster ?? node, (entry) => row(entry, place, now));
 }
 
+/** What is wrong with each, and what helps: its state alone says too little, and a phone shows no title. */
+export const troubles = (nodes) =>
+  nodes
+    .filter(({ state, detail }) => detail && ["warning", "failed"].includes(nodeLook(state).tone))
+    .map(({ name, detail }) => h("p", null, h("b", null, name), `: ${detail}`));
+
 /** The primary first; the rest keep their places, so that the eye finds them again. */
 export const ordered = (cluster) => [...cluster.nodes].sort((a, b) => (b.name === cluster.primary) - (a.name === cluster.primary));
 

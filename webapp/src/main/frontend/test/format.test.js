@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { ago, bytes, calendar, duration, millis, moment, stamp, utc } from "../lib/format.js";
+import { ago, bytes, calendar, duration, millis, moment, ROUND_MS, stamp, utc } from "../lib/format.js";
 
 test("bytes in PostgreSQL's units", () => {
   assert.deepEqual([0, 512, 16_800, 3_250_586, null].map(bytes), ["0 B", "512 B", "16.4 kB", "3.1 MB", "–"]);
@@ -8,6 +8,11 @@ test("bytes in PostgreSQL's units", () => {
 
 test("durations in the unit that fits", () => {
   assert.deepEqual([0.42, 143.4, 2_500, 200_000, 14_700_000, null].map(duration), ["0.4 ms", "143 ms", "2.5 s", "3 min 20 s", "4 h 5 min", "–"]);
+});
+
+test("the figures on an axis of durations are in one unit, and so fit its room", () => {
+  const figures = ROUND_MS.flatMap((step) => [1, 2, 3].map((steps) => duration(step * steps)));
+  assert.deepEqual(figures.filter((figure) => figure.length > 7), []);
 });
 
 test("whole milliseconds of phases", () => {

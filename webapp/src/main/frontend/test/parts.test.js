@@ -4,6 +4,7 @@ import { drawn } from "./drawn.js";
 import { toMaintain } from "../lib/nodes.js";
 import { alerts } from "../parts/alerts.js";
 import { acts, choices } from "../parts/banners.js";
+import { troubles } from "../parts/node-table.js";
 import { alertsOf, heardOfAlerts, openAlerts } from "../parts/open-alerts.js";
 import { readiness } from "../parts/readiness.js";
 import { remedies } from "../parts/remedies.js";
@@ -17,6 +18,11 @@ test("only a server that does not answer is to be started, and maintenance is to
   const told = drawn(remedies({ acts: ["START_STANDBY"] }, { primary: "one", nodes }));
   assert.deepEqual(told.text.match(/Start \w+/g), ["Start two"]);
   assert.deepEqual(told.with("data-node").map(({ attributes, text }) => [attributes["data-node"], text]), [["three", "End its maintenance …"]]);
+});
+
+test("why a node is in trouble is said in words", () => {
+  const nodes = [["one", "PRIMARY"], ["two", "LAGGING"], ["three", "STREAMING"]].map(([name, state]) => ({ name, state, detail: `${state} for a reason` }));
+  assert.equal(drawn(troubles(nodes)).text, "two: LAGGING for a reason");
 });
 
 test("maintenance that may be forgotten is what its dialog begins with", () => {
