@@ -94,7 +94,7 @@ final class PrimaryServicesTest {
     publish(8, "billing-six");
     services.follow();
     services.follow();
-    assertThat(leadsTo()).isEqualTo("2001:db8:0:0:0:0:0:4 5432");
+    assertThat(leadsTo()).isEqualTo("2001:db8::4 5432");
   }
 
   /** There is one beside each observer, and an observer may learn of a failover later. */

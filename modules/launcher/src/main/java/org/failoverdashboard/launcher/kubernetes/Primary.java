@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * The server that is published as the primary of a cluster, and the objects of Kubernetes that lead
@@ -19,6 +21,7 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
   private static final JsonMapper JSON = new JsonMapper();
   private static final String CLUSTER = "failover-dashboard/cluster";
   private static final String TERM = "failover-dashboard/term";
+  private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   static final int POSTGRES = 5432;
 
   /** What clients notice of a slice, each in its place. */
@@ -47,9 +50,27 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
     slice.put("addressType", address instanceof Inet6Address ? "IPv6" : "IPv4");
     slice.withArray("ports").add(port(port));
     ObjectNode endpoint = slice.withArray("endpoints").addObject();
-    endpoint.withArray("addresses").add(address.getHostAddress());
+    endpoint.withArray("addresses").add(canonicalAddress());
     endpoint.withObject("conditions").put("ready", true);
     return slice;
+  }
+
+  /**
+   * Kubernetes takes no other form. Java writes out every group of zeros, where the first of their
+   * longest runs is to be left out (RFC 5952, 4.2).
+   */
+  private String canonicalAddress() {
+    String written = address.getHostAddress();
+    return ZEROS
+        .matcher(written)
+        .results()
+        .reduce((first, later) -> zeros(later) > zeros(first) ? later : first)
+        .map(run -> written.substring(0, run.start()) + "::" + written.substring(run.end()))
+        .orElse(written);
+  }
+
+  private static long zeros(MatchResult run) {
+    return run.group().chars().filter(letter -> letter == '0').count();
   }
 
   /** Whether the slice leads here already, or somebody wrote it who knew of a later primary. */
@@ -105,7 +126,6 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
 
   @Override
   public String toString() {
-    return "%s leads to %s (%s, port %d)"
-        .formatted(service(), node, address.getHostAddress(), port);
+    return "%s leads to %s (%s, port %d)".formatted(service(), node, canonicalAddress(), port);
   }
 }

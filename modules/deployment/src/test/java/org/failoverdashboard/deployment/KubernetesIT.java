@@ -1,0 +1,195 @@
+package org.failoverdashboard.deployment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.launcher.kubernetes.Services;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands of {@code docs/kubernetes.md} as they stand there, and {@code failover services}
+ * with the rights that the chart gives it, against Kubernetes' own API server and controllers.
+ */
+@Tag("long")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class KubernetesIT {
+  private static final Path REPOSITORY = Path.of("..", "..").toAbsolutePath().normalize();
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^ *```\n(.*?)^ *```$");
+  private static final List<String> PROGRAMS =
+      List.of("etcd", "kube-apiserver", "kube-controller-manager", "kubectl", "helm", "openssl");
+
+  /** The strictest of the "Pod Security Standards". */
+  private static final String RESTRICT =
+      "kubectl label namespace failover pod-security.kubernetes.io/enforce=restricted";
+
+  private static final String THREE_PODS =
+      "for n in 0 1 2; do kubectl -n failover wait --for=create --timeout=2m pod/failover-$n; done";
+
+  private static final String INVENTORY =
+      """
+      {"clusters":[{"name":"billing","nodes":[
+        {"name":"billing-fra","host":"10.1.0.4","port":5433},
+        {"name":"billing-iad","host":"10.2.0.4","port":5432},
+        {"name":"billing-six","host":"2001:db8::4","port":5432}]}]}
+      """;
+  private static final String STATUS =
+      """
+      {"clusters":[{"id":"0199a000-0000-7000-8000-000000000000","name":"billing","term":%d,
+        "primary":"%2$s","nodes":[{"name":"%2$s","state":"PRIMARY"}]}]}
+      """;
+
+  @TempDir private Path directory;
+  private final int port = PortAllocator.shared().next();
+  private @Nullable Process controlPlane;
+  private volatile String status = "";
+
+  @BeforeEach
+  void startControlPlane() throws IOException {
+    for (String program : PROGRAMS) {
+      assumeTrue(
+          Stream.of(System.getenv("PATH").split(":", -1))
+              .anyMatch(place -> Files.isExecutable(Path.of(place, program))),
+          "No Kubernetes is tried: there is no " + program + " here (docs/testing.md)");
+    }
+    Process started =
+        new ProcessBuilder(
+                "bash",
+                Path.of("src/test/bash/control-plane.sh").toAbsolutePath().toString(),
+                Integer.toString(PortAllocator.shared().next()),
+                Integer.toString(PortAllocator.shared().next()),
+                Integer.toString(port))
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    controlPlane = started;
+    assertThat(started.inputReader().lines().anyMatch("ready"::equals)).as("it is up").isTrue();
+  }
+
+  @AfterEach
+  void endControlPlane() throws InterruptedException {
+    if (controlPlane != null) {
+      controlPlane.destroy();
+      controlPlane.waitFor();
+    }
+  }
+
+  @Test
+  void theChartIsInstalledAndItsServicesFollowThePrimary() throws IOException {
+    List<String> shown = commands();
+    assertThat(shown).hasSize(3);
+    run(shown.get(0));
+    run(RESTRICT);
+    assertThat(run(shown.get(1))).doesNotContainIgnoringCase("warning");
+    run(THREE_PODS);
+    assertThat(run(shown.get(2))).doesNotContainIgnoringCase("warning");
+    // As an update replaces it: the next one has the container of the Services beside it.
+    run("kubectl -n failover delete pod failover-2");
+    run(THREE_PODS);
+    assertThat(run("kubectl -n failover get pod failover-2 -o jsonpath={..containers[*].name}"))
+        .isEqualTo("observer primaries");
+
+    HttpServer program = program();
+    try {
+      Services services = services(program);
+      assertThat(leadsTo(services, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
+      assertThat(leadsTo(services, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
+      assertThat(leadsTo(services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
+      assertThat(leadsTo(services, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
+    } finally {
+      program.stop(0);
+    }
+  }
+
+  @Test
+  void thePlainManifestsMakeThreePods() throws IOException {
+    run(commands().getFirst());
+    run(RESTRICT);
+
+    assertThat(run("kubectl -n failover apply -f modules/deployment/kubernetes/manifests.yaml"))
+        .doesNotContainIgnoringCase("warning");
+
+    run(THREE_PODS);
+  }
+
+  private static List<String> commands() throws IOException {
+    return BLOCK
+        .matcher(Files.readString(REPOSITORY.resolve("docs/kubernetes.md")))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  /** Answers as the program's REST does. */
+  private HttpServer program() throws IOException {
+    HttpServer program =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    program.createContext(
+        "/",
+        exchange -> {
+          boolean ofStatus = exchange.getRequestURI().getPath().endsWith("status");
+          byte[] body = (ofStatus ? status : INVENTORY).getBytes(UTF_8);
+          exchange.sendResponseHeaders(200, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    program.start();
+    return program;
+  }
+
+  /** With what a kubelet would mount. */
+  private Services services(HttpServer program) throws IOException {
+    Path account = Files.createTempDirectory(directory, "account");
+    Files.writeString(
+        account.resolve("token"), run("kubectl -n failover create token failover-primaries"));
+    Files.writeString(account.resolve("namespace"), "failover");
+    Files.copy(directory.resolve("certificates/apiserver.crt"), account.resolve("ca.crt"));
+    return new Services(
+        URI.create("http://127.0.0.1:" + program.getAddress().getPort()),
+        Files.writeString(account.resolve("key"), "any"),
+        URI.create("https://127.0.0.1:" + port),
+        account);
+  }
+
+  /** An address of the other kind takes two rounds. */
+  private String leadsTo(Services services, long term, String primary) throws IOException {
+    status = STATUS.formatted(term, primary);
+    assertThat(Stream.of(services.follow(), services.follow()).flatMap(List::stream))
+        .allMatch(news -> news.startsWith("postgres-billing leads to " + primary));
+    run("kubectl -n failover get service postgres-billing");
+    return run(
+        "kubectl -n failover get endpointslice postgres-billing"
+            + " -o jsonpath='{.endpoints[0].addresses[0]} {.ports[0].port}'");
+  }
+
+  private String run(String commands) throws IOException {
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-euc", commands)
+            .directory(REPOSITORY.toFile())
+            .redirectErrorStream(true);
+    shell.environment().put("HOME", directory.toString());
+    shell.environment().put("KUBECONFIG", directory.resolve("kubeconfig").toString());
+    Process process = shell.start();
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+    assertThat(process.onExit().join().exitValue()).as("%s: %s", commands, said).isZero();
+    return said;
+  }
+}
