@@ -86,10 +86,16 @@ final class ReadinessWatch implements Readying, Preflight {
    *
    * @param cluster as it was declared then
    * @param away the servers that did not answer the monitoring then
+   * @param whole whether the primary took writes and every standby streamed, before and after
    * @param told what events have told of
    */
   private record Known(
-      Cluster cluster, Set<NodeId> away, WhoActs acts, Readiness readiness, List<Finding> told) {}
+      Cluster cluster,
+      Set<NodeId> away,
+      boolean whole,
+      WhoActs acts,
+      Readiness readiness,
+      List<Finding> told) {}
 
   /** What certificate a server showed, and when it was asked. */
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
@@ -193,7 +199,13 @@ final class ReadinessWatch implements Readying, Preflight {
         && !isActedOn(seen)
         && (before == null
             || !before.cluster().equals(seen.observations().cluster())
-            || !away(seen).containsAll(before.away()));
+            || !away(seen).containsAll(before.away())
+            || (isWhole(seen) && !before.whole()));
+  }
+
+  /** What was found in the middle of a switchover, say, is wrong once that is undone. */
+  private static boolean isWhole(ClusterObserved seen) {
+    return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
   /** What was found of one of them is wrong as soon as it is back. */
@@ -443,8 +455,9 @@ final class ReadinessWatch implements Readying, Preflight {
    */
   private Known after(ClusterObserved seen, WhoActs acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
+    boolean whole = isWhole(seen) && isWhole(watching.cluster(id(seen)).orElse(seen));
     if (before == null) {
-      return new Known(cluster, away(seen), acts, now, now.findings());
+      return new Known(cluster, away(seen), whole, acts, now, now.findings());
     }
     List<Finding> last = before.readiness().findings();
     List<Finding> began =
@@ -461,7 +474,7 @@ final class ReadinessWatch implements Readying, Preflight {
     List<Finding> told = new ArrayList<>(before.told());
     told.removeAll(ended);
     told.addAll(began);
-    return new Known(cluster, away(seen), acts, now, List.copyOf(told));
+    return new Known(cluster, away(seen), whole, acts, now, List.copyOf(told));
   }
 
   private static boolean in(List<Finding> findings, Finding one) {

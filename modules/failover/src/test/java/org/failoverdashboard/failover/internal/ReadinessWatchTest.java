@@ -118,6 +118,23 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
     assertThat(asked).contains("beta");
   }
 
+  /** Every server answers all along, also in a switchover that is undone. */
+  @Test
+  void aClusterIsLookedAtAtOnceWhenItIsWholeAgain() {
+    answering.addAll(List.of("alpha", "beta"));
+    diagnosed = Kind.NO_PRIMARY;
+    watch.tend();
+    asked.clear();
+
+    diagnosed = Kind.HEALTHY;
+    watch.tend();
+    assertThat(asked).contains("alpha", "beta");
+
+    asked.clear();
+    watch.tend();
+    assertThat(asked).isEmpty();
+  }
+
   @Test
   void whoAnswersTheMonitoringIsAskedTwice() {
     answering.add("beta");
