@@ -137,7 +137,9 @@ class DyingLeaderIT {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = Mode.EXCLUDE, names = "QUIESCE") // not a step of a failover
+  @EnumSource(
+      mode = Mode.EXCLUDE,
+      names = {"ORDER", "QUIESCE"}) // no steps of a failover
   @Tag("long")
   void scenario18_aLeaderStoppedForThirtySecondsDoesNothingStaleWhenItWakes(Moment moment) {
     stoppedFor(Duration.ofSeconds(30), moment);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.faults;
 
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -248,8 +249,13 @@ class PatroniIT {
 
   /** Its leader cannot tell anybody any more that it lives, and its clients still reach it. */
   private void isParted(ControlRoom room, PatroniHosts hosts) {
+    // In its synchronous mode Patroni promotes no other.
+    await("a synchronous standby", () -> hosts.synchronous().isPresent());
     String parted = hosts.well().getFirst();
     hosts.fault(parted, LinkFault.SILENT);
+    await(
+        "Patroni promotes another",
+        () -> hosts.well().stream().limit(1).anyMatch(not(parted::equals)));
     await("another one is published", () -> !room.published(LAB).equals(parted));
     hosts.fault(parted, LinkFault.NONE);
     await("three members", () -> hosts.well().size() == 3);
