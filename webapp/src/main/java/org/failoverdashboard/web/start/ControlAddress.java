@@ -66,8 +66,13 @@ public class ControlAddress {
   @Inject private ControlDatabase database;
   @Resource private TimerService timers;
 
-  /** Of the server that the pool has its sessions with; null until one has told it. */
+  /**
+   * Where the address led last; null until a server has told it. The pool is not asked again: that
+   * one of its sessions has followed says nothing of the others.
+   */
   private volatile @Nullable String known;
+
+  private volatile boolean failing;
 
   @PostConstruct
   void start() {
@@ -93,9 +98,15 @@ public class ControlAddress {
             Long.toString(Long.parseLong(now, 16)));
       }
       known = now == null ? before : now;
-    } catch (SQLException away) {
-      // Whoever needs it tells that.
-      LOG.log(Level.DEBUG, "Where the control database's address leads is not known now", away);
+      failing = false;
+    } catch (SQLException failure) {
+      if (!failing) {
+        LOG.log(
+            Level.WARNING,
+            "No new session tells where the control database''s address leads: {0}",
+            failure.getMessage());
+      }
+      failing = true;
     }
   }
 

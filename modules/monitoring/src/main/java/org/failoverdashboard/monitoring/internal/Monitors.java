@@ -161,8 +161,9 @@ final class Monitors implements LiveState, Watching, Announcer {
       startThread(
           "warm-" + node.name(),
           () -> {
-            warm(node);
-            warm(node);
+            for (int use = 0; use < 2 && running.containsKey(node.id()); use++) {
+              warm(node);
+            }
           });
     }
   }
@@ -256,7 +257,9 @@ final class Monitors implements LiveState, Watching, Announcer {
     if (result instanceof ProbeResult.Answered answered && answered.state().timeline() > 0) {
       histories.seenOn(
           node, answered.state().timeline(), (read, history) -> watch.told(read.id(), history));
-      warmIfRestarted(node, answered.state());
+      if (watch.observations().cluster().nodes().size() > 1) {
+        warmIfRestarted(node, answered.state());
+      }
     }
   }
 
