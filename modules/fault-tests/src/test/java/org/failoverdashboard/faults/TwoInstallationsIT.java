@@ -55,6 +55,8 @@ class TwoInstallationsIT {
                 Actor.person("admin"),
                 "the other one is retired");
         lab.await("the other one only watches", () -> onlyWatches(lab.seats().getFirst()));
+        lab.await(
+            "the copy has looked anew", () -> copy.observer().readying().of(ORDERS).isPresent());
         assertThat(onlyWatches(copy)).as("it waits until that has noticed").isTrue();
         room.execute("update take_over set ordered_at = ordered_at - interval '1 hour'");
         lab.await("the copy acts", () -> !onlyWatches(copy));

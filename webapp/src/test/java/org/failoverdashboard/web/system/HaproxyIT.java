@@ -69,7 +69,7 @@ final class HaproxyIT {
   @Test
   void nobodyIsCutOffWhileTheProgramIsAway() throws Exception {
     writtenThroughHaproxy();
-    try (Connection session = system.await("a session through HAProxy", this::session)) {
+    try (Connection session = system.await("a session through HAProxy", this::sessionOnPrimary)) {
       system.program().program().liberty().kill();
       try {
         system.time().sleep(Duration.ofSeconds(3));
@@ -84,11 +84,15 @@ final class HaproxyIT {
     }
   }
 
-  /** A standby is taken for up until the program was asked about it. */
-  private Optional<Connection> session() {
+  /** A standby is taken for up until the program was asked about it, and rightly cut off then. */
+  private Optional<Connection> sessionOnPrimary() {
     Credentials writer = orders.writer();
     try {
-      return Optional.of(DriverManager.getConnection(url(), writer.user(), writer.password()));
+      return Optional.of(
+          DriverManager.getConnection(
+              url() + "&targetServerType=primary&hostRecheckSeconds=0",
+              writer.user(),
+              writer.password()));
     } catch (SQLException notYet) {
       return Optional.empty();
     }

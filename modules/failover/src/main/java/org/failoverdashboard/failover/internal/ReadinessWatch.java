@@ -193,14 +193,16 @@ final class ReadinessWatch implements Readying, Preflight {
   }
 
   private boolean isNews(ClusterObserved seen) {
+    return !looking.contains(id(seen)) && isSeen(seen) && !isActedOn(seen) && isOutdated(seen);
+  }
+
+  /** Whether what was found last is no longer about the cluster as it is, however young. */
+  private boolean isOutdated(ClusterObserved seen) {
     Known before = known.get(id(seen));
-    return !looking.contains(id(seen))
-        && isSeen(seen)
-        && !isActedOn(seen)
-        && (before == null
-            || !before.cluster().equals(seen.observations().cluster())
-            || !away(seen).containsAll(before.away())
-            || (isWhole(seen) && !before.whole()));
+    return before == null
+        || !before.cluster().equals(seen.observations().cluster())
+        || !away(seen).containsAll(before.away())
+        || (isWhole(seen) && !before.whole());
   }
 
   /** What was found in the middle of a switchover, say, is wrong once that is undone. */
@@ -304,7 +306,7 @@ final class ReadinessWatch implements Readying, Preflight {
     asker.lockInterruptibly();
     try {
       Optional<Readiness> moment = within(MOMENT, seen);
-      return moment.isPresent() ? moment.get() : look(seen);
+      return moment.isPresent() && !isOutdated(seen) ? moment.get() : look(seen);
     } finally {
       asker.unlock();
     }

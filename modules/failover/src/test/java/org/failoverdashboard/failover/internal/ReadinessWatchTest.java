@@ -118,6 +118,18 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
     assertThat(asked).contains("beta");
   }
 
+  @Test
+  void anOrderIsNotJudgedByTheMomentBeforeAServerWasBack() throws InterruptedException {
+    answering.add("alpha");
+    watch.tend();
+    asked.clear();
+
+    answering.add("beta");
+    watch.now(all().getFirst());
+
+    assertThat(asked).contains("beta");
+  }
+
   /** Every server answers all along, also in a switchover that is undone. */
   @Test
   void aClusterIsLookedAtAtOnceWhenItIsWholeAgain() {
