@@ -1,12 +1,18 @@
 // The colours of the theme in force, for what is drawn on a canvas.
 
 const probe = document.createElement("span");
+/** The browser works out styles anew for each question, and a map asks for each of a thousand regions. */
+const asked = new Map();
 
 /** A custom property of the style sheet as the browser understands it now: "rgb(10, 102, 64)". */
 export function colour(name) {
-  probe.style.color = `var(--${name})`;
-  if (!probe.isConnected) document.body.append(probe);
-  return getComputedStyle(probe).color;
+  if (asked.size === 0) queueMicrotask(() => asked.clear());
+  if (!asked.has(name)) {
+    probe.style.color = `var(--${name})`;
+    if (!probe.isConnected) document.body.append(probe);
+    asked.set(name, getComputedStyle(probe).color);
+  }
+  return asked.get(name);
 }
 
 /** Calls back whenever light becomes dark or the other way round. */

@@ -48,7 +48,6 @@ export function showList(element, items, key, signature, describe) {
 function list(element, items, key, signature, describe) {
   const before = shown.get(element) ?? new Map();
   const now = new Map();
-  let here = element.firstChild;
   for (const item of items) {
     const name = key(item);
     const sign = signature(item);
@@ -59,15 +58,25 @@ function list(element, items, key, signature, describe) {
       entry.sign = sign;
     }
     now.set(name, entry);
-    if (entry.node === here) here = here.nextSibling;
-    else element.insertBefore(entry.node, here);
   }
-  while (here) {
-    const gone = here;
-    here = here.nextSibling;
-    gone.remove();
-  }
+  arrange(element, [...now.values()].map(({ node }) => node));
   shown.set(element, now);
+}
+
+/** So many that stand in the way of the next one are moved, rather than all that come after them. */
+const IN_THE_WAY = 16;
+
+/** Makes these the children of an element, in this order. Each that is moved is styled and laid out anew. */
+function arrange(element, nodes) {
+  const wanted = new Set(nodes);
+  for (const child of [...element.childNodes]) if (!wanted.has(child)) child.remove();
+  let here = element.firstChild;
+  for (const node of nodes) {
+    let ahead = here;
+    for (let passed = 0; ahead && ahead !== node && passed < IN_THE_WAY; passed++) ahead = ahead.nextSibling;
+    if (ahead === node) here = node.nextSibling;
+    else element.insertBefore(node, here);
+  }
 }
 
 const sameSign = (a, b) => a === b || (Array.isArray(a) && Array.isArray(b) && a.every((part, at) => part === b[at]));

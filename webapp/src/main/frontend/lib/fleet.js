@@ -39,9 +39,10 @@ const worstFirst = (a, b) =>
 
 /** The clusters, the worst first. */
 export const clustersOf = (state) =>
-  [...state.clusters].sort((a, b) =>
-    SEVERITY.indexOf(clusterLook(a).tone) - SEVERITY.indexOf(clusterLook(b).tone) ||
-    byName(a.name, b.name));
+  state.clusters
+    .map((cluster) => ({ cluster, rank: SEVERITY.indexOf(clusterLook(cluster).tone) }))
+    .sort((a, b) => a.rank - b.rank || byName(a.cluster.name, b.cluster.name))
+    .map(({ cluster }) => cluster);
 
 /** What replicates from one region to another: a link for each pair, with the look of the worst standby on it. */
 export function linksOf(clusters) {

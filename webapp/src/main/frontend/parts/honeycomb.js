@@ -53,14 +53,15 @@ export class Honeycomb {
     this.#svg.setAttribute("width", Math.min(layout.across, this.#width));
     this.#svg.setAttribute("height", layout.down);
     this.#svg.dataset.cell = String(layout.width);
-    const items = this.#regions.map((region, index) => ({ region, index }));
     showList(
       this.#svg,
-      items,
-      ({ region }) => region.region.code,
-      ({ region, index }) => `${size} ${index} ${region.look.word} ${region.look.tone} ${region.nodes.length} ${region.region.name} ${region.simulated}`,
-      ({ region, index }) => cell(region, index, layout),
+      this.#regions,
+      ({ region }) => region.code,
+      ({ region, look, nodes, simulated }) => [size, look.word, look.tone, nodes.length, region.name, simulated.join()],
+      (region) => cell(region, layout),
     );
+    // One region that changes moves hundreds by a place; they stay as they were drawn.
+    [...this.#svg.children].forEach((drawn, index) => put(drawn, centre(layout, index)));
     for (const link of this.#svg.querySelectorAll("a:not([tabindex])")) link.setAttribute("tabindex", "-1");
     if (!this.#svg.querySelector("a[tabindex='0']")) this.#svg.querySelector("a")?.setAttribute("tabindex", "0");
   }
@@ -82,15 +83,19 @@ export class Honeycomb {
   }
 }
 
-function cell({ region, nodes, look, simulated }, index, layout) {
-  const { x, y } = centre(layout, index);
+function put(drawn, { x, y }) {
+  const where = `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
+  if (drawn.getAttribute("transform") !== where) drawn.setAttribute("transform", where);
+}
+
+function cell({ region, nodes, look, simulated }, layout) {
   const { width } = layout;
   const small = width < CODE;
   const size = small ? width * 0.46 : 15;
   const rest = ["", region.name, plural(nodes.length, "node"), ...simulated.map((fault) => `simulated ${fault}`)].join(", ");
   return h(
     "g",
-    { role: "listitem", class: `cell fill-${look.tone}${simulated.length > 0 ? " simulated" : ""}`, transform: `translate(${x.toFixed(1)} ${y.toFixed(1)})`, "data-region": region.code, "data-look": look.word },
+    { role: "listitem", class: `cell fill-${look.tone}${simulated.length > 0 ? " simulated" : ""}`, "data-region": region.code, "data-look": look.word },
     h(
       "svg:a",
       { href: regionPath(region.code), "data-region": region.code, "aria-label": small ? `${region.code} ${look.word}${rest}` : null },

@@ -17,6 +17,9 @@ echarts.registerMap("land", land);
 
 /** Up to so many regions each has its code beside it. */
 const LABELLED = 30;
+/** From so many regions on, drawing takes several frames: it is done once a second, and pages ask twice a second. */
+const CROWD = 300;
+const CROWD_EVERY_MS = 1_000;
 /** A shape for each tone, so that a state can be told without its colour. */
 const SHAPES = { failed: "diamond", warning: "triangle", unknown: "emptyCircle", stale: "emptyCircle", idle: "emptyRect", good: "circle" };
 const ABOVE = ["idle", "good", "stale", "unknown", "warning", "failed"];
@@ -25,6 +28,7 @@ export class WorldMap {
   #chart;
   #holder;
   #shown = "";
+  #drawnAt = 0;
   #regions = [];
   #links = [];
 
@@ -38,12 +42,15 @@ export class WorldMap {
   }
 
   show(regions, links) {
+    const crowded = Math.min(regions.length, this.#regions.length) > CROWD;
+    if (crowded && performance.now() - this.#drawnAt < CROWD_EVERY_MS) return;
     const sign = JSON.stringify([
       regions.map(({ region, look, nodes, simulated }) => [region.code, region.name, region.latitude, region.longitude, look.word, nodes.length, simulated]),
       links.map(({ from, to, look, clusters, simulated }) => [from, to, look.word, clusters, simulated]),
     ]);
     if (sign === this.#shown) return;
     this.#shown = sign;
+    this.#drawnAt = performance.now();
     this.#regions = regions;
     this.#links = links;
     this.#draw();
@@ -63,7 +70,7 @@ export class WorldMap {
 
   #points() {
     const few = this.#regions.length <= LABELLED;
-    const size = few ? 11 : this.#regions.length > 300 ? 6 : 8;
+    const size = few ? 11 : this.#regions.length > CROWD ? 6 : 8;
     return {
       type: "scatter", coordinateSystem: "geo", id: "regions", silent: false, cursor: "pointer",
       label: { show: few, formatter: ({ data }) => data.code, distance: 5, color: colour("text"), fontSize: 11, textBorderColor: colour("surface"), textBorderWidth: 3 },

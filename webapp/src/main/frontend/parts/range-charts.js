@@ -316,6 +316,8 @@ export class RangeCharts {
     ctx.font = `${10 * devicePixelRatio}px system-ui, sans-serif`;
     ctx.textAlign = "left";
     ctx.setLineDash([3 * devicePixelRatio, 3 * devicePixelRatio]);
+    /** Where the last number of each line ends: one that would be drawn over it goes a line lower. */
+    const ends = [];
     for (const [index, { at, kind }] of this.#found.marks.entries()) {
       const x = Math.round(valToPos(Date.parse(at) / 1000, "x", true));
       ctx.strokeStyle = ctx.fillStyle = colour(look(kind)[1]);
@@ -323,7 +325,12 @@ export class RangeCharts {
       ctx.moveTo(x, bbox.top);
       ctx.lineTo(x, bbox.top + bbox.height);
       ctx.stroke();
-      ctx.fillText(String(index + 1), x + 3 * devicePixelRatio, bbox.top + 9 * devicePixelRatio);
+      const free = ends.findIndex((end) => end <= x);
+      const line = free < 0 ? ends.length : free;
+      const y = (9 + 11 * line) * devicePixelRatio;
+      if (y > bbox.height) continue;
+      ends[line] = x + 3 * devicePixelRatio + ctx.measureText(String(index + 1)).width;
+      ctx.fillText(String(index + 1), x + 3 * devicePixelRatio, bbox.top + y);
     }
     ctx.restore();
   }
