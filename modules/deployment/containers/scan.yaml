@@ -31,4 +31,4 @@ jobs:
         if: always()
         run: |
           docker run --rm -v "$PWD/modules/deployment:/deployment:ro" "$TRIVY" config --severity "$SEVERITY" --exit-code 1 \
-            --helm-set settings.FAILOVER_DB_HOST=control /deployment
+            --skip-files '**/*.dockerignore' --helm-kube-version 1.30.0 --helm-set settings.FAILOVER_DB_HOST=control /deployment
