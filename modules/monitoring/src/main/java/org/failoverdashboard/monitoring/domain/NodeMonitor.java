@@ -44,6 +44,15 @@ public final class NodeMonitor {
   private static final Duration FIRST_RETRY = Duration.ofMillis(10);
 
   /**
+   * The longest pause while a server starts. An old primary takes writes, and feeds standbys, from
+   * the moment it is up until it was seen and fenced.
+   */
+  private static final Duration RETRY_AT_START = Duration.ofMillis(50);
+
+  /** For so many connects: each is a line in the server's log, and a recovery may take an hour. */
+  private static final int RETRIES_AT_START = 100;
+
+  /**
    * At least so many round trips it takes to connect and sign in: how far the node is, at first.
    */
   private static final int ROUND_TRIPS_TO_SIGN_IN = 4;
@@ -53,6 +62,7 @@ public final class NodeMonitor {
   private final Sink sink;
   private final Time time;
   private Duration retry = FIRST_RETRY;
+  private int retriesAtStart;
   private Duration lastRoundTrip = Duration.ZERO;
 
   public NodeMonitor(Server server, Policy policy, Sink sink, Time time) {
@@ -86,7 +96,7 @@ public final class NodeMonitor {
         sink.observed(ended(failure), silent ? sent : time.nanoTime());
       } else {
         sink.observed(new ProbeResult.Failed(failure.kind(), failure.detail()), sent);
-        pause();
+        pause(failure.kind());
       }
     }
   }
@@ -110,6 +120,7 @@ public final class NodeMonitor {
     ServerState state = session.look(patience());
     lastRoundTrip = state.roundTrip();
     retry = FIRST_RETRY;
+    retriesAtStart = 0;
     sink.observed(new ProbeResult.Answered(state), sent);
   }
 
@@ -144,8 +155,13 @@ public final class NodeMonitor {
     return new ProbeResult.Failed(kind, failure.detail());
   }
 
-  private void pause() throws InterruptedException {
-    time.sleep(retry);
+  private void pause(FailureKind failure) throws InterruptedException {
+    boolean soon =
+        failure == FailureKind.STARTING_UP
+            && retry.compareTo(RETRY_AT_START) > 0
+            && retriesAtStart < RETRIES_AT_START;
+    retriesAtStart += soon ? 1 : 0;
+    time.sleep(soon ? RETRY_AT_START : retry);
     Duration doubled = retry.multipliedBy(2);
     retry = doubled.compareTo(policy.probeInterval()) < 0 ? doubled : policy.probeInterval();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import org.failoverdashboard.lab.fixture.ManualTime;
@@ -77,6 +78,18 @@ class NodeMonitorTest {
     assertThat(seen)
         .startsWith("REFUSED at 0", "REFUSED at 10", "REFUSED at 30", "REFUSED at 70")
         .contains("REFUSED at 310", "REFUSED at 560", "REFUSED at 810");
+  }
+
+  @Test
+  void aServerThatStartsIsAskedOftenButNotForEver() {
+    connects.addAll(Collections.nCopies(5, FailureKind.REFUSED));
+    connects.addAll(Collections.nCopies(101, FailureKind.STARTING_UP));
+
+    watch();
+
+    assertThat(seen)
+        .containsSequence("STARTING_UP at 310", "STARTING_UP at 360", "STARTING_UP at 410")
+        .containsSequence("STARTING_UP at 5310", "answered at 5560");
   }
 
   /** Until nothing is left to happen. */
