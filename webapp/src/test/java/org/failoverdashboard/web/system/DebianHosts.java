@@ -112,6 +112,11 @@ final class DebianHosts implements AutoCloseable {
     return run(program, "");
   }
 
+  /** Runs it until it says so. */
+  void awaitSaid(String command, String databasePassword, String words) throws IOException {
+    await(words, () -> failover(command, databasePassword).text().contains(words));
+  }
+
   private void surroundings(Map<String, String> environment) {
     environment.put("HOME", directory.resolveSibling("home").toString());
     environment.merge(

@@ -80,6 +80,11 @@ final class FirstHourIT {
         "streaming");
     hosts.psql(primary, "INSERT INTO kept VALUES (7432);");
     hosts.awaitRow(1, "SELECT max(it) FROM kept WHERE pg_is_in_recovery()", "7432");
+
+    hosts.awaitSaid(
+        shown(page, "./failover add 10.1.0.4 --automatic"),
+        PASSWORD,
+        "billing could be failed over now.");
   }
 
   /** What docs/rejoin.md says to do on the database hosts. */
@@ -89,7 +94,7 @@ final class FirstHourIT {
     String lines = between(page, "for every other one:\n\n```\n", "```");
     String passwords = between(page, "(mode 600):\n\n```\n", "```").replace("…", PASSWORD);
     for (int host = 1; host <= 3; host++) {
-      hosts.asRoot(host, "cd %s && %s".formatted(ROOT, install));
+      hosts.asRoot(host, "cd %s && %s".formatted(ROOT.resolve("docs"), install));
       hosts.shell(
           host,
           """

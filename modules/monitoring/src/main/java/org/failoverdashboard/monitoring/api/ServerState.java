@@ -194,20 +194,52 @@ public record ServerState(
       @Nullable Instant lastMessageAt) {
     /**
      * SQL for the name under which it streams, from its {@code conninfo} in {@code
-     * pg_stat_wal_receiver}: what is in force, a service's options too, each after a blank and
-     * without quotes (libpqwalreceiver.c, {@code libpqrcv_get_conninfo}). So a name ends where the
-     * next option begins; an alternative before it would make the whole pattern greedy (PostgreSQL
-     * manual, 9.7.3.5 "Regular Expression Matching Rules"). Without one of its own a receiver takes
-     * {@code cluster_name}, then {@code walreceiver} (walreceiver.c).
+     * pg_stat_wal_receiver}. As it connects, that is what is in force, a service's options too,
+     * each after a blank and without quotes (libpqwalreceiver.c, {@code libpqrcv_get_conninfo}). So
+     * a name ends where the next option begins; an alternative before it would make the whole
+     * pattern greedy (PostgreSQL manual, 9.7.3.5 "Regular Expression Matching Rules").
+     *
+     * <p>Once it has followed its sender to another timeline, as after every failover, PostgreSQL
+     * 15.18 shows {@code primary_conninfo} there as it was written (walreceiverfuncs.c, {@code
+     * RequestXLogStreaming}), without the database and the fallback that a receiver adds.
      */
     public static final String NAME =
         """
-        coalesce(substring(' ' || conninfo from ' application_name=(.*?)(?: [a-z_]+=|$)'),
-          substring(' ' || conninfo from ' fallback_application_name=(.*?)(?: [a-z_]+=|$)'))\
-        """;
+        case when ' ' || conninfo ~ ' dbname=replication .*fallback_application_name='
+               and conninfo !~ 'application_name='''
+          then coalesce(substring(' ' || conninfo from ' application_name=(.*?)(?: [a-z_]+=|$)'),
+            substring(' ' || conninfo from ' fallback_application_name=(.*?)(?: [a-z_]+=|$)'))
+          when conninfo <> '' then %s end\
+        """
+            .formatted(nameBy("conninfo"));
 
     /** {@link #status} of a receiver process that is about to connect. */
     public static final String CONNECTING = "connecting";
+
+    /**
+     * SQL for the name that a receiver takes: {@code application_name} of its connection string,
+     * else {@code cluster_name}, else {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
+     * The rest of the string, with its password, stays on the server.
+     *
+     * <p>Null where a service is named: its file, which only the server reads, may give the name
+     * (PostgreSQL manual, 34.17 "The Connection Service File").
+     *
+     * @param written SQL for the string as people write it
+     */
+    public static String nameBy(String written) {
+      return """
+      (select coalesce(
+                regexp_replace(coalesce(
+                  substring(upstream from '\\mapplication_name\\s*=\\s*''((?:[^''\\\\]|\\\\.)+)'''),
+                  substring(upstream from '\\mapplication_name\\s*=\\s*((?:[^''&\\s\\\\]|\\\\.)+)')),
+                  '\\\\(.)', '\\1', 'g'),
+                case when upstream ~ '\\mservice\\s*=' then null
+                  when current_setting('cluster_name') <> '' then current_setting('cluster_name')
+                  when upstream <> '' then 'walreceiver' end)
+       from (select %s::text) written(upstream))\
+      """
+          .formatted(written);
+    }
 
     /** A receiver of which only its process is seen. */
     public static Receiver connecting() {

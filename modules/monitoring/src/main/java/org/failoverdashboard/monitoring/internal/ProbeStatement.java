@@ -35,25 +35,6 @@ final class ProbeStatement {
        where w.state in ('streaming', 'catchup'))\
       """;
 
-  /**
-   * A receiver gives {@code application_name} of {@code primary_conninfo}, else {@code
-   * cluster_name}, else {@code walreceiver} (PostgreSQL's walreceiver.c, {@code WalReceiverMain},
-   * and libpqwalreceiver.c). The rest of the connection string, with its password, stays there.
-   *
-   * <p>Null where a service is named: its file, which only the server reads, may give the name
-   * (PostgreSQL manual, 34.17 "The Connection Service File").
-   */
-  static final String RECEIVER_NAME =
-      """
-      (select coalesce(
-                substring(upstream from '\\mapplication_name\\s*=\\s*''([^'']+)'''),
-                substring(upstream from '\\mapplication_name\\s*=\\s*([^''&\\s][^&\\s]*)'),
-                case when upstream ~ '\\mservice\\s*=' then null
-                  when current_setting('cluster_name') <> '' then current_setting('cluster_name')
-                  when upstream <> '' then 'walreceiver' end)
-       from current_setting('primary_conninfo') upstream)\
-      """;
-
   /** In bytes: what a standby that replays at all has replayed a moment later. */
   private static final int BACKLOG = 1 << 20;
 
@@ -165,7 +146,7 @@ final class ProbeStatement {
         .replace("{timeline}", TIMELINE_OF_A_PRIMARY)
         .replace("{senders}", SENDERS)
         .replace("{resolved}", Receiver.NAME)
-        .replace("{name}", RECEIVER_NAME)
+        .replace("{name}", Receiver.nameBy("current_setting('primary_conninfo')"))
         .replace("{startup}", Recovery.STARTUP)
         .replace("{backlog}", Integer.toString(BACKLOG))
         .replace(

@@ -18,8 +18,10 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.monitoring.api.ServerSettings;
 import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.ServerState.Receiver;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -269,26 +271,41 @@ final class ProbeIT {
           host=/nowhere application_name=db_us port=1             | db_us
           fallback_application_name=x application_name = 'db us' | db us
           postgresql://repl@/?host=/nowhere&application_name=us&port=1 | us
+          user='r' port='5432' application_name='db-3'            | db-3
+          port=1 application_name=DC1\\ db                        | DC1 db
           host=/nowhere                                           | a copy
           service=orders application_name=us                      | us
           service=orders                                          |
           """)
   void aReceiversNameIsReadAsPostgresqlReadsIt(String upstream, String name) throws SQLException {
-    try (Connection connection = connect(lab, 1);
-        Statement settings = connection.createStatement();
-        ResultSet row =
-            settings.executeQuery(
-                "select "
-                    + ProbeStatement.RECEIVER_NAME
-                        .replace("current_setting('primary_conninfo') upstream", rows(upstream))
-                        .replace("current_setting('cluster_name')", "'a copy'"))) {
-      row.next();
-      assertThat(row.getString(1)).isEqualTo(name);
-    }
+    assertThat(name(Receiver.nameBy("conninfo"), upstream)).isEqualTo(name);
+    assertThat(name(Receiver.NAME, upstream)).as("shown after a failover").isEqualTo(name);
   }
 
-  private static String rows(String upstream) {
-    return "(values ('" + upstream.replace("'", "''") + "')) given(upstream)";
+  @ParameterizedTest(name = "{0}: {1}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          user=r dbname=replication application_name=db us fallback_application_name=15/main sslmode=prefer | db us
+          user=r dbname=replication port=5432 fallback_application_name=15/main sslmode=prefer | 15/main
+          """)
+  void theNameInForceIsReadAsAReceiverShowsIt(String shown, String name) throws SQLException {
+    assertThat(name(Receiver.NAME, shown)).isEqualTo(name);
+  }
+
+  private @Nullable String name(String sql, String conninfo) throws SQLException {
+    String query =
+        "select %s from (values ('%s')) given(conninfo)"
+            .formatted(
+                sql.replace("current_setting('cluster_name')", "'a copy'"),
+                conninfo.replace("'", "''"));
+    try (Connection connection = connect(lab, 1);
+        Statement settings = connection.createStatement();
+        ResultSet row = settings.executeQuery(query)) {
+      row.next();
+      return row.getString(1);
+    }
   }
 
   @Test
