@@ -205,7 +205,8 @@ public final class ReadinessTable {
                   + " counts: writers could not be taken away from it, neither in a switchover nor"
                   + " when it comes back as an old primary.",
               "Take it out of that command, such as the arguments of a container, set it by ALTER"
-                  + " SYSTEM, and restart {node} when that suits.",
+                  + " SYSTEM, and restart {node} when that suits"
+                  + " (a primary with the cluster paused).",
               null),
           new ReadinessCheck(
               "right-to-promote",
@@ -626,7 +627,8 @@ public final class ReadinessTable {
               ReadinessTable::limitsAbove,
               "Were a standby with more of {name} promoted, {node} would stop replaying, or not"
                   + " start as a standby.",
-              "Raise it there too, and restart {node} when that suits.",
+              "Raise it there too, and restart {node} when that suits"
+                  + " (a primary with the cluster paused).",
               "ALTER SYSTEM SET {name} = {value}"),
           new ReadinessCheck(
               "shared-slot",
@@ -649,7 +651,8 @@ public final class ReadinessTable {
                       .map(server -> Hit.on(server, "", "")),
               "After a failover or a switchover {node} would need a whole new copy: pg_rewind"
                   + " refuses a server without wal_log_hints or checksums.",
-              "Switch wal_log_hints on, and restart it when that suits; on the standbys as well.",
+              "Switch wal_log_hints on, on the standbys as well, and restart it when that suits:"
+                  + " with the cluster paused, or the restart is failed over.",
               "ALTER SYSTEM SET wal_log_hints = on"),
           // PostgreSQL's libpq_source.c, init_libpq_conn.
           new ReadinessCheck(
