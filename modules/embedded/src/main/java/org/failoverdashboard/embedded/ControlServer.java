@@ -91,10 +91,11 @@ public final class ControlServer implements AutoCloseable {
   }
 
   private static DataSource given(ProgramSettings settings) {
-    return given(
-        settings,
-        settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME),
-        settings.given("FAILOVER_DB_PASSWORD").orElse(""));
+    return given(settings, givenUser(settings), settings.given("FAILOVER_DB_PASSWORD").orElse(""));
+  }
+
+  static String givenUser(ProgramSettings settings) {
+    return settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME);
   }
 
   /** Whoever makes tables: the owner if one is named, else the program's user. */

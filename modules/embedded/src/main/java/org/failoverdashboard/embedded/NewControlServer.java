@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
@@ -18,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NewControlServer implements AutoCloseable {
   private final DataSource source;
+  private final String dailyUser;
   private final @Nullable PostgresServer started;
   private final Path place;
   private boolean kept;
 
-  private NewControlServer(DataSource source, @Nullable PostgresServer started, Path place) {
+  private NewControlServer(
+      DataSource source, String dailyUser, @Nullable PostgresServer started, Path place) {
     this.source = source;
+    this.dailyUser = dailyUser;
     this.started = started;
     this.place = place;
   }
@@ -34,7 +40,8 @@ public final class NewControlServer implements AutoCloseable {
   public static NewControlServer open(ProgramSettings settings, Time time) {
     Path place = settings.directory().resolve("control");
     if (!settings.hasOwnDatabase()) {
-      return new NewControlServer(ControlServer.givenOwner(settings), null, place);
+      return new NewControlServer(
+          ControlServer.givenOwner(settings), ControlServer.givenUser(settings), null, place);
     }
     endRenaming(place);
     if (Files.exists(place)) {
@@ -59,11 +66,23 @@ public final class NewControlServer implements AutoCloseable {
     server.start();
     new ControlRoles(server, secrets).prepare();
     DataSource owner = ControlServer.embedded(server.port(), ControlRoles.OWNER, secrets);
-    return new NewControlServer(owner, server, place);
+    return new NewControlServer(owner, ControlRoles.DAILY, server, place);
   }
 
   public DataSource dataSource() {
     return source;
+  }
+
+  /**
+   * Gives the program's user its rights on today's tables. The program does so as it starts, but
+   * its tools may be asked before.
+   */
+  public void grantDailyWork() throws SQLException {
+    try (Connection connection = source.getConnection();
+        PreparedStatement grant = connection.prepareStatement("select grant_daily_work(?::name)")) {
+      grant.setString(1, dailyUser);
+      grant.execute();
+    }
   }
 
   /** All of it is there. */

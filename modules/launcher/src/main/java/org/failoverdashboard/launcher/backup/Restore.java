@@ -49,6 +49,7 @@ public final class Restore {
       // What is told now is told as this program tells it.
       Flyway.configure().dataSource(control.dataSource()).load().migrate();
       pausing.tell(control.dataSource());
+      control.grantDailyWork();
       control.keep();
     } catch (SQLException | IOException e) {
       throw Failures.of("The backup cannot be restored", e);
