@@ -75,11 +75,13 @@ public final class NewControlServer implements AutoCloseable {
 
   /**
    * Gives the program's user its rights on today's tables. The program does so as it starts, but
-   * its tools may be asked before.
+   * its tools may be asked before. A user that is not made yet gets them then.
    */
   public void grantDailyWork() throws SQLException {
     try (Connection connection = source.getConnection();
-        PreparedStatement grant = connection.prepareStatement("select grant_daily_work(?::name)")) {
+        PreparedStatement grant =
+            connection.prepareStatement(
+                "select grant_daily_work(rolname) from pg_roles where rolname = ?::name")) {
       grant.setString(1, dailyUser);
       grant.execute();
     }
