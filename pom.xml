@@ -69,7 +69,8 @@
     <jsoup.version>1.21.2</jsoup.version>
     <greenmail.version>2.1.9</greenmail.version>
 
-    <!-- Tests tagged so are left out, unless the command line says -DexcludedGroups= -->
+    <!-- Tests tagged so are left out, unless the command line says -DexcludedGroups=. Those tagged "slow" are left out by
+         ./failover test alone, so that Maven runs any of them that it is given by name. -->
     <excludedGroups>long</excludedGroups>
     <!-- A test that hangs fails after so long, and tells where; all tests of a module are ended after so many seconds. -->
     <test.limit>5 m</test.limit>

@@ -1,4 +1,4 @@
-# Runs every test and sums up. Sourced; needs say.sh, packages.sh, node.sh, maven.sh, REPO and JAVA_HOME.
+# Runs the tests and sums up. Sourced; needs say.sh, packages.sh, node.sh, maven.sh, REPO and JAVA_HOME.
 
 # Sums up the reports of surefire and failsafe: one line a module, then all, then what failed and with what message.
 # AGAIN counts integration tests that failed once and passed when run again.
@@ -114,39 +114,46 @@ postgres_platform() {
   echo "$system-$machine"
 }
 
-# run_tests [--long|--mutation]: non-zero when a test failed or the build did.
+# prepare_tests [--slow|--all|--long]: installs what the tests of that tier need.
+prepare_tests() {
+  find_node
+  need "The test of the pages" chromium chromium-browser google-chrome
+  need "The test of metrics" prometheus promtool
+  need "The test of the documents" curl
+  need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
+  [ -n "$1" ] || return 0
+  need "The test of load balancing" haproxy /usr/sbin/haproxy
+  [ "$1" = --long ] || return 0
+  need "The test of alerts" prometheus-alertmanager prometheus-alertmanager
+  need "The test of a large directory" slapd /usr/sbin/slapd
+  need "The test of the README's first hour" iproute2 ip
+  need "The test of compose.yaml" redis-server
+  need "The test of the Debian package" debootstrap /usr/sbin/debootstrap
+  # What is given away is tried out as well.
+  . "$SCRIPTS/package.sh"
+  package
+}
+
+# run_tests [--slow|--all|--long|--mutation]: non-zero when a test failed or the build did.
 run_tests() {
   local log=$REPO/.failover/logs/test.log started=$REPO/.failover/logs/test.started status=0
-  local -a options=()
+  local -a options
   case "${1-}" in
-    "") ;;
-    --long) options+=(-DexcludedGroups= "-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
+    "") options=("-DexcludedGroups=slow,long") ;;
+    --slow) options=(-Dgroups=slow -DexcludedGroups=long) ;;
+    --all) options=(-DexcludedGroups=long) ;;
+    --long) options=(-DexcludedGroups= "-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
     --mutation)
       run_mutations
       return
       ;;
-    *) die "There is no option '$1': it is ./failover test [--long|--mutation]." ;;
+    *) die "There is no option '$1': it is ./failover test [--slow|--all|--long|--mutation]." ;;
   esac
   maven_is_possible
-  find_node
-  need "The test of the pages" chromium chromium-browser google-chrome
-  need "The test of load balancing" haproxy /usr/sbin/haproxy
-  need "The test of metrics" prometheus promtool
-  [ "${1-}" != --long ] || need "The test of alerts" prometheus-alertmanager prometheus-alertmanager
-  [ "${1-}" != --long ] || need "The test of a large directory" slapd /usr/sbin/slapd
-  need "The test of the documents" curl
-  [ "${1-}" != --long ] || need "The test of the README's first hour" iproute2 ip
-  [ "${1-}" != --long ] || need "The test of compose.yaml" redis-server
-  [ "${1-}" != --long ] || need "The test of the Debian package" debootstrap /usr/sbin/debootstrap
-  need "The test of rejoin.sh" postgresql /usr/lib/postgresql/*/bin/pg_rewind
-  if [ "${1-}" = --long ]; then
-    # What is given away is tried out as well.
-    . "$SCRIPTS/package.sh"
-    package
-  fi
+  prepare_tests "${1-}"
   mkdir -p "$REPO/.failover/logs"
   touch "$started"
-  progress "Building and testing" "$log" maven -T 2 -Papart "${options[@]+"${options[@]}"}" --fail-at-end verify || status=$?
+  progress "Building and testing" "$log" maven -T 2 -Papart "${options[@]}" --fail-at-end verify || status=$?
   summary "$started"
   if [ "$status" != 0 ]; then
     if ! grep -q -E 'There (are|were) test failures|Failed to execute goal .*(surefire|failsafe)' "$log"; then

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Only Linux can end the children of a parent that got no chance to say good-bye. */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class OrphanIT {
   @TempDir private Path directory;
 

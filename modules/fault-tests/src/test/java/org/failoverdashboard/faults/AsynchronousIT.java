@@ -9,12 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LinkFault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Scenarios 1, 2 and 5 where a commit waits for no standby: nothing is lost without being asked.
  */
 @InFaultLab(synchronous = false)
+@Tag("slow")
 class AsynchronousIT {
   @Test
   void scenario1_aKilledPrimaryIsReplacedOnlyWherePolicyAllowsSomeLoss(FaultLab lab) {

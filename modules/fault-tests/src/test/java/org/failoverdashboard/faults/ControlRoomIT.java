@@ -14,6 +14,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LinkFault;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.Actor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scenarios 12, 13 and 19: what the observers themselves stand on fails. */
 @InFaultLab
+@Tag("slow")
 class ControlRoomIT {
   /** What is wrong with the control database. */
   enum Trouble {

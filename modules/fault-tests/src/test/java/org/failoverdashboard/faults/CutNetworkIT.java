@@ -6,12 +6,14 @@ import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LinkFault;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Scenarios 4 to 7: networks that are cut in one place and not in another, or one way only. */
 @InFaultLab
+@Tag("slow")
 class CutNetworkIT {
   @Test
   void scenario4_whatOnlyTheLeaderHasLostIsNoReasonToAct(FaultLab lab) {

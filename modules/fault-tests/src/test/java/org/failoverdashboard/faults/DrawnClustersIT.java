@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Some of the clusters that {@code ./failover bench servers} makes; docs/testing.md has more. */
+@Tag("slow")
 class DrawnClustersIT {
   private static final int VERSION = 18;
   private static final int AT_ONCE = 2;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Scenario 20: the standby that is being promoted dies; two of three standbys hold every commit.
  */
 @Timeout(240)
+@Tag("slow")
 class DyingCandidateIT {
   @TempDir static Path directory;
   private static FaultLab lab;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * in the middle of a failover; another observer stands by.
  */
 @Timeout(240)
+@Tag("slow")
 class DyingLeaderIT {
   @TempDir static Path directory;
   private static FaultLab lab;

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what it left later is finished. Nothing dies but the leader, so that no row may be missing.
  */
 @Timeout(240)
+@Tag("slow")
 class DyingSwitchoverIT {
   @TempDir static Path directory;
   private static FaultLab lab;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A region is emptied to the end and brought home, on real servers. */
 @Timeout(600)
+@Tag("slow")
 class EmptiedRegionIT {
   private static final Actor ANN = Actor.person("ann");
 

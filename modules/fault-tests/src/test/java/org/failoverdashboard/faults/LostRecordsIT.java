@@ -13,6 +13,7 @@ import org.failoverdashboard.regions.api.Actor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * what was recorded of that is gone, while the leader lives.
  */
 @Timeout(240)
+@Tag("slow")
 class LostRecordsIT {
   @TempDir static Path directory;
   private static FaultLab lab;

@@ -6,12 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Scenarios 17 and 22: what the owner of a cluster does not want is not done, and it is said why.
  */
 @InFaultLab
+@Tag("slow")
 class OwnersWillIT {
   @Test
   void scenario17_aPrimaryThatDiesAgainWithinTheCoolDownIsLeftToAnOperator(FaultLab lab) {

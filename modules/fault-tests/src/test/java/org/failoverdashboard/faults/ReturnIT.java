@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LinkFault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class ReturnIT {
 
   /** A server writes WAL when it comes up, which the new primary never had. */
   @Test
+  @Tag("slow")
   void theOldPrimaryFeedsNobodySoThatAStandbyThatWasAwayWithItFollowsTheNewOne()
       throws SQLException {
     try (FaultLab lab = FaultLab.plan().asynchronous().observers("one").start(directory)) {
@@ -67,6 +69,7 @@ class ReturnIT {
 
   /** Until the old primary is back, nobody else may hold what that standby has. */
   @Test
+  @Tag("slow")
   void aStandbyThatWentOnWithTheOldPrimaryIsMadeAnewOnceThatOneIsBack() throws SQLException {
     try (FaultLab lab =
         FaultLab.plan().asynchronous().observers("one").rejoins().start(directory)) {

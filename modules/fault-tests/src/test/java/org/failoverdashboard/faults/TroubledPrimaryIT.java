@@ -15,10 +15,12 @@ import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.WedgedDisk;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scenarios 14 and 15: a primary that lives and cannot be used, or cannot write. */
 @InFaultLab
+@Tag("slow")
 class TroubledPrimaryIT {
   private static final String END_OBSERVERS =
       "select pg_terminate_backend(pid) from pg_stat_activity"

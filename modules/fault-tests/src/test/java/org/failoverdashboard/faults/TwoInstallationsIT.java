@@ -15,6 +15,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Policy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * What the program leaves on the servers: who acts on them, and in which term they were published.
  */
 @Timeout(360)
+@Tag("slow")
 class TwoInstallationsIT {
   private static final ClusterId ORDERS = new ClusterId(ControlRoom.id(CLUSTER));
 

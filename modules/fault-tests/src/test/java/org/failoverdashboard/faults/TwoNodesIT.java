@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.failoverdashboard.lab.LabNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of two whose commits wait for each other. */
 @Timeout(240)
+@Tag("slow")
 class TwoNodesIT {
   @TempDir Path directory;
 

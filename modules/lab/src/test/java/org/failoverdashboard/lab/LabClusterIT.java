@@ -13,9 +13,11 @@ import java.util.List;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LabClusterIT {
   private static final Duration OFTEN = Duration.ofMillis(10);
   private static final Duration PATIENCE = Duration.ofSeconds(1);

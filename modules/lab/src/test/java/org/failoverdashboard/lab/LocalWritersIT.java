@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("slow")
 class LocalWritersIT {
   private static final Duration OFTEN = Duration.ofMillis(10);
   private static final Duration PATIENCE = Duration.ofMillis(300);

@@ -103,6 +103,7 @@ final class LostRegionTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void ofAFewClustersTheRightOnesAreFailedOver(Trouble trouble) {
     run(FEW, "eu", trouble);
   }

@@ -17,6 +17,7 @@ import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.Machine;
 import org.failoverdashboard.simulation.world.Violation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -166,6 +167,7 @@ final class MissingGuardsTest {
 
   /** Wherever the leader dies; at some points its heir begins a second failover. */
   @Test
+  @Tag("slow")
   void withoutTheTermsComparisonTwoFailoversRunAtOnce() {
     assertThat(
             IntStream.rangeClosed(1, 30)
@@ -183,6 +185,7 @@ final class MissingGuardsTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutQuiescingASwitchoverLosesRows() {
     ClusterSpec asynchronous = ClusterSpec.of("orders", 3, ASYNCHRONOUS, policy(1, 0));
     assertThat(
@@ -205,6 +208,7 @@ final class MissingGuardsTest {
    */
   @ParameterizedTest
   @EnumSource(names = {"TOKEN_IGNORED", "NONE"})
+  @Tag("slow")
   void withoutTheLeasesTokenAStaleLeaderPromotesASecond(Sabotage sabotage) {
     List<String> five = List.of("orders-1", "orders-2", "orders-3", "orders-4", "orders-5");
     ClusterSpec spec = ClusterSpec.of("orders", 5, SynchronousNames.any(2, five), policy(1, 0));

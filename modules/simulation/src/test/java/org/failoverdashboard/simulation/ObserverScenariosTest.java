@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.RecordsServer.Phase;
 import org.failoverdashboard.simulation.world.Machine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,11 +21,13 @@ final class ObserverScenariosTest {
   private static final int CALLS_OF_A_FAILOVER = 120;
 
   @Test
+  @Tag("slow")
   void row10WhereverTheLeaderDiesAnotherFinishesWithOnePromotion() {
     assertOnePromotion(2, (_, leader) -> leader.crash());
   }
 
   @Test
+  @Tag("slow")
   void row12WhereverTheControlDatabaseIsRestartedTheFailoverEndsWithOnePromotion() {
     long downNanos = Duration.ofSeconds(3).toNanos();
     assertOnePromotion(
@@ -75,6 +78,7 @@ final class ObserverScenariosTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50, 60, 70})
+  @Tag("slow")
   void row18ALeaderThatSleepsInTheMiddleOfItsPlanActsOnNothingStale(int calls) {
     try (Stage stage = Stage.with(ANY_1, 2)) {
       Machine leader = stage.leader();

@@ -13,6 +13,7 @@ import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.RecordsServer.Phase;
 import org.failoverdashboard.simulation.world.Machine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -74,6 +75,7 @@ final class OrderScenariosTest {
 
   /** Every call to the outside that the leader makes in the three seconds after the order. */
   @Test
+  @Tag("slow")
   void row10WhereverTheLeaderDiesInASwitchoverItIsFinishedOrUndone() {
     int finished = 0;
     int undone = 0;
@@ -96,6 +98,7 @@ final class OrderScenariosTest {
 
   /** It refuses nothing and answers nothing, as one whose host hangs. */
   @Test
+  @Tag("slow")
   void row12WhereverTheControlDatabaseFallsSilentInASwitchoverClientsDoNotWaitForIt() {
     int undone = 0;
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
@@ -118,6 +121,7 @@ final class OrderScenariosTest {
 
   /** The other observer is left, which nothing lets lead. */
   @Test
+  @Tag("slow")
   void row12NorDoTheyWhereTheLeaderIsLostWithIt() {
     List<Integer> closed = new ArrayList<>();
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 3) {
@@ -145,6 +149,7 @@ final class OrderScenariosTest {
 
   /** It goes on with the database, out of the other's sight: never do two take writes. */
   @Test
+  @Tag("slow")
   void row12WhoeverIsCutOffFromALivingLeaderUndoesNothingOfHis() {
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls += 8) {
       try (Stage stage = Stage.with(ANY_1, 2)) {
@@ -170,6 +175,7 @@ final class OrderScenariosTest {
 
   /** As where both stand in one region: that of the primary and the leader lives on. */
   @Test
+  @Tag("slow")
   void row12NorDoTheyWhereTheTargetIsLostWithIt() {
     List<Integer> closed = new ArrayList<>();
     for (int calls = 1; calls <= 40; calls++) {
@@ -199,6 +205,7 @@ final class OrderScenariosTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 8, 14, 20, 26, 32, 38, 44, 50})
+  @Tag("slow")
   void row18ALeaderThatSleepsInTheMiddleOfASwitchoverActsOnNothingStale(int calls) {
     try (Stage stage = Stage.with(ANY_1, 2)) {
       Machine leader = stage.leader();
@@ -211,6 +218,7 @@ final class OrderScenariosTest {
 
   /** Of an asynchronous cluster, whose standbys may lack rows: it waits for its primary. */
   @Test
+  @Tag("slow")
   void aPrimaryThatDiesInTheMiddleIsReleasedWhenItIsBack() {
     for (int calls = 1; calls <= 40; calls += 3) {
       try (Stage stage = Stage.with(ASYNCHRONOUS, 1)) {
@@ -224,6 +232,7 @@ final class OrderScenariosTest {
 
   /** It answered when the switchover began, and refuses by now: that proves its death. */
   @Test
+  @Tag("slow")
   void aPrimaryThatDiesForGoodInTheMiddleIsReplacedWhereALittleMayBeLost() {
     for (int calls = 1; calls <= 40; calls += 3) {
       try (Stage stage = Stage.with(ASYNCHRONOUS, 1, policy(1, 1 << 20))) {
@@ -237,6 +246,7 @@ final class OrderScenariosTest {
 
   /** Undoing takes as long as a standby is away that is owed its upstream: nobody else left. */
   @Test
+  @Tag("slow")
   void whyASwitchoverIsUndoneIsStillKnownWhenItIsUndone() {
     List<String> reasons = new ArrayList<>();
     for (int calls = 1; calls <= CALLS_OF_A_SWITCHOVER; calls++) {

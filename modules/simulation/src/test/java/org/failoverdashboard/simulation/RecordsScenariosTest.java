@@ -5,6 +5,7 @@ import static org.failoverdashboard.simulation.Stage.ANY_1;
 
 import org.failoverdashboard.simulation.records.RecordsServer.Phase;
 import org.failoverdashboard.simulation.world.Machine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,7 @@ final class RecordsScenariosTest {
    * person has to say who the primary is.
    */
   @Test
+  @Tag("slow")
   void row12WhereAFailoverIsForgottenWithItsLeaderTheStandbysBearWitnessAgain() {
     for (int calls = 1; calls < BEFORE_THE_PROMOTION; calls++) {
       try (Stage stage = Stage.with(ANY_1, 2)) {

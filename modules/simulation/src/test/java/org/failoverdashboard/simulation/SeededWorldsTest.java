@@ -22,6 +22,7 @@ final class SeededWorldsTest {
   private static final Path REPORTS = Path.of("target", "simulation");
 
   @Test
+  @Tag("slow")
   void noInvariantIsBroken() throws Exception {
     check(Integer.getInteger("simulation.worlds", 200), "report.json");
   }

@@ -22,6 +22,7 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.TestInstance;
  * cannot be read or written is said to be, and is no mistake of the program.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class DatabaseAwayIT {
   private static final int UNAVAILABLE = 503;
   private static final String PROBLEM = "urn:failover:problem:control-database-unavailable";

@@ -10,12 +10,14 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A primary of an asynchronous cluster is really dead, nothing replaces it by itself, and whoever
  * orders a failover waits for a second person.
  */
+@Tag("slow")
 final class FourEyesIT {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final RunningSystem SYSTEM = RunningSystem.get();

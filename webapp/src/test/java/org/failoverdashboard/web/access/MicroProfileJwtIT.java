@@ -16,11 +16,13 @@ import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.elsewhere.OtherServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Another Open Liberty takes our access tokens by MicroProfile JWT, with nothing of ours in it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class MicroProfileJwtIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String SEEN = "seen";

@@ -13,6 +13,7 @@ import org.failoverdashboard.web.access.AccessRule.Reach;
 import org.failoverdashboard.web.access.AccessRule.Way;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * all that can happen has happened. Whatever operation is added to those that answer with a part is
  * asked here too.
  */
+@Tag("slow")
 final class OneClusterIT {
   /** Names of the other cluster, of its nodes, of where they stand, and what was said of it. */
   private static final String[] OTHERS = {

@@ -17,9 +17,11 @@ import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.regions.api.SecretTools;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program ended, its secret key replaced, and started again: who was signed in still is. */
+@Tag("slow")
 final class ReplacedKeyIT {
   private static final String OF_NODE = "node-secret-4715-kept";
   private static final String NODE =

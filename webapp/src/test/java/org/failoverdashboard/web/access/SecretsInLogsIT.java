@@ -18,6 +18,7 @@ import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -52,6 +53,7 @@ final class SecretsInLogsIT {
   }
 
   @Test
+  @Tag("slow")
   void logsInJsonHoldNoneEither() throws Exception {
     RunningSystem system = RunningSystem.get();
     Path directory = system.directory("json");

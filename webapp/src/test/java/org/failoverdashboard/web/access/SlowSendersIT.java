@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connections that send their request as slowly as they can (slow loris). */
+@Tag("slow")
 final class SlowSendersIT {
   private static final int MANY = 1_000;
   private static final int ROUNDS = 5;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Thousands of requests that chance made from the description of the interface: none is answered
  * with 5xx, none shows the inside of the program, none hangs.
  */
+@Tag("slow")
 final class FuzzIT {
   private static final int AT_ONCE = 4;
   private static final int SHOWN = 25;

@@ -28,11 +28,13 @@ import org.failoverdashboard.regions.api.Authorities;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Every way into the program, and every way from it, over TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class EncryptedIT {
   private static final byte HANDSHAKE = 22;
 

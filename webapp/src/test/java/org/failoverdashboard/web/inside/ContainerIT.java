@@ -31,11 +31,13 @@ import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What only the container shows, seen from inside of it. */
 @ExtendWith(ArquillianExtension.class)
+@Tag("slow")
 class ContainerIT {
   private static final InventoryEditor.Options WRITE = new InventoryEditor.Options(false, false);
   private static final int EDITS = 400;

@@ -24,6 +24,7 @@ import org.failoverdashboard.web.access.Browser;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** People of a company's directory at the running program; how the page looks: {@code OidcIT}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class LdapIT {
   private static final String ME = "/api/v1/me";
   private static final String NO = "Name and password do not match";

@@ -14,9 +14,11 @@ import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A switchover at a set time: set, seen, called off, kept. */
+@Tag("slow")
 final class AppointmentsPageIT {
   private static final String OF_CATALOG = "/api/v1/clusters/catalog/appointments";
 

@@ -22,9 +22,11 @@ import org.failoverdashboard.regions.api.PolicyField;
 import org.failoverdashboard.regions.api.PolicyForm;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A second person, in a browser, agrees to what somebody else ordered. */
+@Tag("slow")
 final class ApprovalDialogIT {
   private static final String NAME = "dialog.ann";
   private static final String GIVEN = "a given password of ann";

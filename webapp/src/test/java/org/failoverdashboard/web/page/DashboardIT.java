@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dashboard as somebody uses it in a browser, over the real program. */
@@ -73,6 +74,7 @@ final class DashboardIT {
   }
 
   @Test
+  @Tag("slow")
   void aClusterShowsWhoTookOverAndTheOldPrimaryAsAStandbyAgain() {
     reader.signIn("/clusters/catalog");
     assertThat(nodes("STREAMING")).hasCount(1);
@@ -247,6 +249,7 @@ final class DashboardIT {
   }
 
   @Test
+  @Tag("slow")
   void showsTheAgeOfItsDataWhileTheServerCannotBeReachedAndCatchesUp() {
     reader.signIn("/");
     assertThat(page.locator("#link")).containsText("Live");
@@ -262,6 +265,7 @@ final class DashboardIT {
   }
 
   @Test
+  @Tag("slow")
   void chartsAskForWhatTheyMissedWhileTheServerCouldNotBeReached() {
     reader.signIn("/clusters/orders").awaitLive();
     assertThat(reader.find("#charts canvas")).hasCount(4);

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every page in light, in dark and on the narrowest phone: what axe says, and a screenshot. */
+@Tag("slow")
 final class EveryPageIT {
   /** Two rows, and one, in pixels. */
   private static final double BAR = 100;

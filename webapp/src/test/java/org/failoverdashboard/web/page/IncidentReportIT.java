@@ -13,9 +13,11 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failover, and the report that somebody reads and adds to afterwards. */
+@Tag("slow")
 final class IncidentReportIT {
   private final RunningSystem system = RunningSystem.get();
   private final Reader reader = new Reader(system, Look.LIGHT);

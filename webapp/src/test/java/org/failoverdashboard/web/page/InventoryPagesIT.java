@@ -14,9 +14,11 @@ import org.failoverdashboard.regions.api.Credentials;
 import org.failoverdashboard.web.system.Rest;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The inventory as somebody edits it in a browser; what is wrong is said beside its field. */
+@Tag("slow")
 final class InventoryPagesIT {
   private static final String FOUND = "/clusters/found";
 

@@ -8,11 +8,13 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.HasAttributeOptions;
 import java.util.Map;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The overview of a thousand regions, whose messages come from the test instead of the server. */
+@Tag("slow")
 final class ManyRegionsIT {
   private static final int COUNT = 1_000;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * What somebody on call does by the pages alone, on real faults: what they say is true, and the
  * next act is one press away, on a desk and on a phone.
  */
+@Tag("slow")
 final class OnCallIT {
   /** One that ended a moment ago is shown beside it. */
   private static final String UNENDED =

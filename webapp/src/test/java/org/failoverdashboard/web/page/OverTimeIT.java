@@ -15,9 +15,11 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What charts tell of any stretch of time that samples are kept of, on a desk and on a phone. */
+@Tag("slow")
 final class OverTimeIT {
   private static final Pattern FIXED = Pattern.compile(".*[?&]from=.*&to=.*");
 

@@ -23,6 +23,7 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.TestInstance;
  * slider, and on pages as of a moment.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 final class PastIT {
   /** A push and its record are made by one thread, which a busy machine may stop in between. */
   private static final long TOLERANCE_MS = 20;

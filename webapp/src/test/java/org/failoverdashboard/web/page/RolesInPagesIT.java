@@ -9,9 +9,11 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** People are let in, choose their password, see what they may do, and are sent away. */
+@Tag("slow")
 final class RolesInPagesIT {
   private static final String GIVEN = "given by somebody else 1";
   private static final String OWN = "chosen by myself 2 alone";

@@ -12,11 +12,13 @@ import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tags as somebody gives them in a form, sees them, and filters by them; on the narrowest phone.
  */
+@Tag("slow")
 final class TagsIT {
   private static final String IMPORT = "/api/v1/inventory/import";
 

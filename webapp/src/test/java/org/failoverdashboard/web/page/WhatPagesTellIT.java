@@ -21,11 +21,13 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What somebody reads off the pages of a lab to which nothing happens, but for a frozen standby.
  */
+@Tag("slow")
 final class WhatPagesTellIT {
   /** Of {@link Chromium}'s visitors. */
   private static final ZoneId HERE = ZoneId.of("Europe/Berlin");

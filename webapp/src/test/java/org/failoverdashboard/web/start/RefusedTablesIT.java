@@ -23,9 +23,11 @@ import org.failoverdashboard.regions.api.Time;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program with a control database in which its role may not make tables. */
+@Tag("slow")
 final class RefusedTablesIT {
   private static final Path REPOSITORY =
       Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();

@@ -22,9 +22,11 @@ import org.failoverdashboard.regions.api.Credentials;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A real HAProxy asks the program which node takes writes. */
+@Tag("slow")
 final class HaproxyIT {
   private final RunningSystem system = RunningSystem.get();
   private final LabCluster orders = system.orders();

@@ -20,6 +20,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real HAProxy, set up by what the manual shows, is restarted while the program is away. Servers
  * and the program are played: three that say their name, and one that knows who leads.
  */
+@Tag("slow")
 final class HaproxyRestartIT {
   private static final List<String> SERVERS = List.of("billing-1", "billing-2", "billing-3");
   private static final Duration PATIENCE = Duration.ofSeconds(30);

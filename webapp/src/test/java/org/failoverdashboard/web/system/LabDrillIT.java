@@ -9,11 +9,13 @@ import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A drill with a real fault: the primary of a lab's cluster is cut off on purpose. */
+@Tag("slow")
 final class LabDrillIT {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
   private static final String DRILL = "/api/v1/clusters/orders/drill";

@@ -18,9 +18,11 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The program with a real standby of its control database: what it says of what it read where. */
+@Tag("slow")
 class ReadReplicaIT {
   private static final String HEADER = "Failover-Read-From";
 

@@ -19,11 +19,13 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two real servers behind the addresses of three nodes. */
 @Timeout(120)
+@Tag("slow")
 class RealServersIT {
   private final Time time = new SystemTime();
   private Path directory;

@@ -45,9 +45,11 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Policy;
 import org.failoverdashboard.regions.api.Promotion;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is told of an old primary that stays up beside the new one. */
+@Tag("slow")
 final class FenceKeeperIT extends OldPrimary {
   private static final Path BEFORE_16 = Path.of("/usr/lib/postgresql/15");
 

@@ -43,6 +43,7 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a failover on real servers. */
 @Timeout(120)
+@Tag("slow")
 final class JdbcServersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final ClusterId ORDERS = new ClusterId(new UUID(0, 1));

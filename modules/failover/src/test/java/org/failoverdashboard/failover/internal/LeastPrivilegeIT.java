@@ -30,6 +30,7 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every step on real servers by a user who has nothing but the roles of docs/roles.sql. */
 @Timeout(120)
+@Tag("slow")
 final class LeastPrivilegeIT {
   private static final Path SCRIPT = Path.of("../../docs/roles.sql");
   private static final Duration PATIENCE = Duration.ofSeconds(20);

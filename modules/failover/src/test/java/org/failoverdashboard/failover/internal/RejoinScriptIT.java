@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script of docs/rejoin.md on Debian's servers; rejoin-trial.sh says what happens to them. */
 @Timeout(180)
+@Tag("slow")
 class RejoinScriptIT {
   @TempDir private Path directory;
 

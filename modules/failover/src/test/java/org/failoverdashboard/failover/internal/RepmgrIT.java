@@ -25,12 +25,14 @@ import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Promotion;
 import org.failoverdashboard.regions.api.SystemTime;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Debian's repmgrd with a server of Debian's. */
 @Timeout(120)
+@Tag("slow")
 class RepmgrIT {
   private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
   private static final Duration PATIENCE = Duration.ofSeconds(30);

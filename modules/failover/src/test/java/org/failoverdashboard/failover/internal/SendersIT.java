@@ -12,9 +12,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server whose places for receivers of WAL are taken feeds no standby. */
+@Tag("slow")
 final class SendersIT extends OldPrimary {
   /** Whether the program has every place for receivers of WAL there. */
   private static final String ALL_TAKEN =

@@ -41,6 +41,7 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dpostgres.home=/usr/lib/postgresql/17} has those of another version run.
  */
 @Timeout(120)
+@Tag("slow")
 final class SlotsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final String OF_SLOT =

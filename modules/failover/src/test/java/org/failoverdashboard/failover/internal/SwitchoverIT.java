@@ -61,6 +61,7 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Policy;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ class SwitchoverIT {
   }
 
   @Test
+  @Tag("slow")
   void aTargetThatCannotCatchUpGivesThePrimaryItsWritabilityBack() throws Exception {
     try (LabCluster lab = lab(false);
         LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {
@@ -150,6 +152,7 @@ class SwitchoverIT {
 
   /** Its receiver outlives the cut, and it turns towards the new primary once the report ended. */
   @Test
+  @Tag("slow")
   void aReportOnTheThirdServerHoldsNoWritesUpForLong() throws Exception {
     try (LabCluster lab = lab(true);
         LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {

@@ -51,6 +51,7 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +64,7 @@ import org.postgresql.ds.PGSimpleDataSource;
  */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ServersOfOthersIT {
   private static final String NAMES = "synchronous_standby_names";
   private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -28,6 +28,7 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ import org.tukaani.xz.XZInputStream;
     value = OS.LINUX,
     architectures = "amd64",
     disabledReason = "The build brings the earlier PostgreSQL for Linux on amd64 alone")
+@Tag("slow")
 final class ControlUpgradeIT {
   private static final Time TIME = new SystemTime();
   private static final Path REPOSITORY =

@@ -10,10 +10,12 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.NodeState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real standby that somebody promoted, wrote on, and made a standby again. */
+@Tag("slow")
 class ForkedStandbyIT {
   @Test
   void whereItsHistoryPartsFromThePrimarysIsShown(@TempDir Path directory) throws IOException {

@@ -22,6 +22,7 @@ import org.failoverdashboard.regions.api.ServerTls.Mode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real servers are watched over TLS, and whoever shows no certificate that counts is not. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class NodeTlsIT {
   private static final String UNTRUSTED = "shows no certificate that counts";
 

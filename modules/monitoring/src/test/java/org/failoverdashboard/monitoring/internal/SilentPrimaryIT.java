@@ -11,6 +11,7 @@ import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A primary that neither answers nor refuses, on real servers. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class SilentPrimaryIT {
   private WatchedLab watched;
 

@@ -21,6 +21,7 @@ import org.failoverdashboard.monitoring.api.NodeState;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Writes that do not come through on a real primary that answers. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class StalledWritesIT {
   private static final Duration EVERY = Duration.ofMillis(500);
   private static final Duration LIMIT = Duration.ofSeconds(1);

@@ -12,6 +12,7 @@ import org.failoverdashboard.monitoring.Scene;
 import org.failoverdashboard.monitoring.internal.redis.RedisProcesses.Names;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.redisson.client.codec.StringCodec;
 
 /** Behind real Sentinels, and in a real Redis Cluster: by configuration alone. */
 @Timeout(120)
+@Tag("slow")
 class RedisTopologiesIT {
   private static final Duration LIMIT = Duration.ofSeconds(40);
 
