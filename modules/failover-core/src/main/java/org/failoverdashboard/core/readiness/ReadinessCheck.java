@@ -1,5 +1,28 @@
 package org.failoverdashboard.core.readiness;
 
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
+import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
+import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
+import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.domain.StandbyName;
+import org.failoverdashboard.core.readiness.Inspection.Fact;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.regions.api.RightQuestions;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
@@ -33,6 +56,21 @@ record ReadinessCheck(
     String consequence,
     String remedy,
     @Nullable String statement) {
+
+  static final String RELOAD = ";\nSELECT pg_reload_conf()";
+
+  /**
+   * A standby that starts, or replays on, with less than its primary had could not hold what the
+   * primary's transactions hold (PostgreSQL manual, 26.4.3 "Administrator's Overview").
+   */
+  static final List<String> LIMITS =
+      List.of(
+          "max_connections",
+          "max_worker_processes",
+          "max_wal_senders",
+          "max_prepared_transactions",
+          "max_locks_per_transaction");
+
 
   /**
    * @param node the server it is about; empty for the whole cluster
@@ -94,5 +132,17 @@ record ReadinessCheck(
     boolean ofPrimary =
         hit.node().filter(node -> node.id().equals(facts.cluster().primary())).isPresent();
     return ofPrimary && severity == Severity.FORBIDS_BOTH ? Severity.FORBIDS_SWITCHOVER : severity;
+  }
+
+  static Function<ClusterFacts, Stream<Hit>> ofPrimary(Kind kind) {
+    return facts -> facts.primary().stream().flatMap(server -> hitsOn(server, kind));
+  }
+
+  static Function<ClusterFacts, Stream<Hit>> ofAll(Kind kind) {
+    return facts -> facts.answered().flatMap(server -> hitsOn(server, kind));
+  }
+
+  static Stream<Hit> hitsOn(Inspection server, Kind kind) {
+    return server.all(kind).map(fact -> Hit.on(server, fact.name(), fact.value()));
   }
 }

@@ -74,12 +74,7 @@ final class ReadinessWatch implements Readying, Preflight {
   /** So old may be what tells who else acts on the servers, when something is done there. */
   static final Duration SHORT_WHILE = Duration.ofMinutes(1);
 
-  private static final Duration ONE_HOUR = Duration.ofHours(1);
-  private static final Duration ENDS_SOON = Duration.ofDays(30);
-  private static final Duration ANSWER = Duration.ofSeconds(3);
 
-  /** While a primary is gone, nobody waits longer for a server that is half dead. */
-  private static final Duration QUICK_ANSWER = Duration.ofMillis(500);
 
   /**
    * What is known of a cluster.
@@ -97,10 +92,8 @@ final class ReadinessWatch implements Readying, Preflight {
       Readiness readiness,
       List<Finding> told) {}
 
-  /** What certificate a server showed, and when it was asked. */
-  private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
 
-  private final NodeConnections connections;
+  private final ServerInspector inspector;
   private final Watching watching;
   private final Function<ClusterObserved, Snapshot> situation;
   private final Equipment equipment;
@@ -112,13 +105,10 @@ final class ReadinessWatch implements Readying, Preflight {
   private final Consumer<ReadinessChanged> listeners;
   private final ThreadFactory threads;
   private final Together together;
-  private final UnloggedTables unlogged;
-  private final SettingTrials settings;
   private final Time time;
   private final Turns turns = new Turns(TURNS);
   private final Turns rarely = new Turns(TURNS * RARELY);
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
-  private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
   private final Set<ClusterId> looking = ConcurrentHashMap.newKeySet();
 
   /** One asker a cluster: the others get what it found, and the servers one sign-in. */
@@ -143,7 +133,7 @@ final class ReadinessWatch implements Readying, Preflight {
       Consumer<ReadinessChanged> listeners,
       ThreadFactory threads,
       Time time) {
-    this.connections = connections;
+    this.inspector = new ServerInspector(connections, watching, threads, time);
     this.watching = watching;
     this.situation = situation;
     this.equipment = equipment;
@@ -155,8 +145,6 @@ final class ReadinessWatch implements Readying, Preflight {
     this.listeners = listeners;
     this.threads = threads;
     this.together = new VirtualTogether(threads);
-    this.unlogged = new UnloggedTables(connections, threads, time);
-    this.settings = new SettingTrials(connections, time);
     this.time = time;
   }
 
@@ -201,7 +189,7 @@ final class ReadinessWatch implements Readying, Preflight {
     Known before = known.get(id(seen));
     return before == null
         || !before.cluster().equals(seen.observations().cluster())
-        || !away(seen).containsAll(before.away())
+        || !ServerInspector.away(seen).containsAll(before.away())
         || (isWhole(seen) && !before.whole());
   }
 
@@ -210,13 +198,6 @@ final class ReadinessWatch implements Readying, Preflight {
     return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
-  /** What was found of one of them is wrong as soon as it is back. */
-  private static Set<NodeId> away(ClusterObserved seen) {
-    return seen.observations().nodes().stream()
-        .filter(node -> node.current().isEmpty())
-        .map(node -> node.node().id())
-        .collect(Collectors.toSet());
-  }
 
   /** The rules would refuse whoever has not been looked at yet. */
   private static boolean isSeen(ClusterObserved seen) {
@@ -268,13 +249,7 @@ final class ReadinessWatch implements Readying, Preflight {
         seen.diagnosis().kind().takesWrites()
             && !seen.observations().cluster().paused()
             && !situation.apply(seen).circumstances().failoverRunning();
-    List<Inspection> servers =
-        calm ? whoActs(id(seen)).map(WhoActs::atRest).orElse(List.of()) : List.of();
-    boolean changed = false;
-    for (Inspection server : servers) {
-      changed |= settings.tend(server);
-    }
-    return changed;
+    return calm && inspector.trySettings(whoActs(id(seen)).map(WhoActs::atRest).orElse(List.of()));
   }
 
   @Override
@@ -319,7 +294,7 @@ final class ReadinessWatch implements Readying, Preflight {
     }
     // Another installation says so on the servers a moment before it begins with what is ordered.
     Optional<Readiness> lately = within(heldHere(id(seen)) ? SHORT_WHILE : MOMENT, seen);
-    return lately.isPresent() ? lately.get() : look(seen, node -> answered(seen, node));
+    return lately.isPresent() ? lately.get() : look(seen, node -> inspector.inspectQuickly(node, seen));
   }
 
   /** Where Patroni was declared since the last look, it decides from that moment on. */
@@ -334,7 +309,7 @@ final class ReadinessWatch implements Readying, Preflight {
   public Readiness hold(ClusterObserved seen) throws InterruptedException {
     return heldHere(id(seen))
         ? lately(id(seen))
-        : look(seen, node -> inspect(node, seen), Title::aboutToAct);
+        : look(seen, node -> inspector.inspect(node, seen), Title::aboutToAct);
   }
 
   @Override
@@ -347,17 +322,9 @@ final class ReadinessWatch implements Readying, Preflight {
   }
 
   private Readiness look(ClusterObserved seen) throws InterruptedException {
-    return look(seen, node -> inspect(node, seen));
+    return look(seen, node -> inspector.inspect(node, seen));
   }
 
-  /** Whoever has a dead primary to replace does not wait for it. */
-  private Inspection answered(ClusterObserved seen, Node node) {
-    return seen.observations()
-        .node(node.id())
-        .flatMap(NodeObservations::failure)
-        .map(failed -> refused(node, "", failed.detail()))
-        .orElseGet(() -> inspect(node, QUICK_ANSWER));
-  }
 
   private Readiness look(ClusterObserved seen, Function<Node, Inspection> inspecting)
       throws InterruptedException {
@@ -394,62 +361,11 @@ final class ReadinessWatch implements Readying, Preflight {
         .since(whoActs(cluster.id()));
   }
 
-  /**
-   * A busy machine loses an answer now and then: who answers the monitoring is asked twice. Whoever
-   * does not is not waited for: somebody may have ordered a switchover.
-   */
-  private Inspection inspect(Node node, ClusterObserved seen) {
-    if (isAway(node, seen)) {
-      return inspect(node, QUICK_ANSWER);
-    }
-    Inspection found = inspect(node, ANSWER);
-    return found.unanswered() && !isAway(node, seen) ? inspect(node, ANSWER) : found;
-  }
 
-  /** As it is now: it may have fallen silent while it was asked. */
-  private boolean isAway(Node node, ClusterObserved seen) {
-    return away(watching.cluster(id(seen)).orElse(seen)).contains(node.id());
-  }
 
-  private Inspection inspect(Node node, Duration patience) {
-    try {
-      Inspection found =
-          connections.afresh(node, patience, session -> ReadinessQuestions.ask(session, node));
-      List<Fact> onlyThere = found.inRecovery() ? List.of() : unlogged.of(node);
-      return found.and(certificate(node)).and(onlyThere).and(settings.of(node));
-    } catch (SQLException refused) {
-      String state = String.valueOf(refused.getSQLState());
-      String message = String.valueOf(refused.getMessage()).lines().findFirst().orElse("");
-      return refused(node, state, message);
-    }
-  }
 
-  private static Inspection refused(Node node, String sqlState, String message) {
-    return new Inspection(node, new Inspection.Refusal(sqlState, message), List.of(), List.of());
-  }
 
-  /** Asked now and then: certificates last for months. */
-  private List<Fact> certificate(Node node) {
-    long now = time.nanoTime();
-    certificates.values().removeIf(asked -> now - asked.askedNanos() > ONE_HOUR.toNanos());
-    Certificate asked = certificates.get(node.id());
-    if (asked == null) {
-      asked = new Certificate(ServerCertificate.of(node, ANSWER), now);
-      certificates.put(node.id(), asked);
-    }
-    return asked.shown().stream().flatMap(shown -> facts(node, shown)).toList();
-  }
 
-  private Stream<Fact> facts(Node node, ServerCertificate shown) {
-    String day = shown.end().truncatedTo(ChronoUnit.DAYS).toString();
-    return Stream.concat(
-        shown.end().isBefore(time.now().plus(ENDS_SOON))
-            ? Stream.of(new Fact(Kind.CERTIFICATE, day, "", ""))
-            : Stream.empty(),
-        shown.named()
-            ? Stream.empty()
-            : Stream.of(new Fact(Kind.OTHER_HOST, node.replicationAddress().host(), "", "")));
-  }
 
   /**
    * Only what two looks found, or missed, is told: a session or a query that is there for a moment
@@ -459,7 +375,7 @@ final class ReadinessWatch implements Readying, Preflight {
     Cluster cluster = seen.observations().cluster();
     boolean whole = isWhole(seen) && isWhole(watching.cluster(id(seen)).orElse(seen));
     if (before == null) {
-      return new Known(cluster, away(seen), whole, acts, now, now.findings());
+      return new Known(cluster, ServerInspector.away(seen), whole, acts, now, now.findings());
     }
     List<Finding> last = before.readiness().findings();
     List<Finding> began =
@@ -476,7 +392,7 @@ final class ReadinessWatch implements Readying, Preflight {
     List<Finding> told = new ArrayList<>(before.told());
     told.removeAll(ended);
     told.addAll(began);
-    return new Known(cluster, away(seen), whole, acts, now, List.copyOf(told));
+    return new Known(cluster, ServerInspector.away(seen), whole, acts, now, List.copyOf(told));
   }
 
   private static boolean in(List<Finding> findings, Finding one) {
