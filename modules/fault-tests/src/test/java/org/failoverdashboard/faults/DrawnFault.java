@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LinkFault;
 import org.jspecify.annotations.Nullable;

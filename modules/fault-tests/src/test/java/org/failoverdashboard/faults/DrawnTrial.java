@@ -19,7 +19,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.faults.DrawnServers.Template;
 import org.failoverdashboard.faults.Referee.Write;
 import org.failoverdashboard.lab.DataDirectories;
@@ -191,10 +191,10 @@ final class DrawnTrial {
         last.isPrimary() ? servers.skippedRows(last) : 0);
   }
 
-  private void strike(DrawnFault fault, DrawnServers servers, Ordering orders) {
+  private void strike(DrawnFault fault, DrawnServers servers, OrderService orders) {
     note(fault.inWords(drawn.names()));
     try {
-      Ordering.Request order = fault.order(drawn.names()).orElse(null);
+      OrderService.Request order = fault.order(drawn.names()).orElse(null);
       if (order == null) {
         fault.strike(servers);
         if (fault.startsAgain()) {
@@ -221,7 +221,7 @@ final class DrawnTrial {
     }
   }
 
-  private Ordered ordered(Placed order, Ordering orders) {
+  private Ordered ordered(Placed order, OrderService orders) {
     Operation now = orders.operation(order.id()).orElseThrow();
     note("the switchover: " + now.state() + ", " + now.outcome());
     return new Ordered(order.promised(), now.state(), String.valueOf(now.outcome()));

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.Actor;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +33,7 @@ class DrillIT {
       lab.hosts().open();
       LabNode first = lab.primary();
       LabNode second = lab.standbys().getFirst();
-      Ordering ordering = lab.leader().observer().ordering();
+      OrderService ordering = lab.leader().observer().ordering();
       Request drill =
           new Request(lab.cluster.name(), Operation.Kind.DRILL, second.name(), List.of(), "to see");
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Actor;

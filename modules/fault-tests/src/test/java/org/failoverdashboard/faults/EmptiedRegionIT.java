@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.supervise.LeaseBelief;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
@@ -38,7 +38,7 @@ class EmptiedRegionIT {
     try (FaultLab lab = FaultLab.plan().observers("one").rejoins().start(directory)) {
       lab.hosts().open();
       LabNode home = lab.primary();
-      Moving moving = lab.leader().observer().moving();
+      MoveService moving = lab.leader().observer().moving();
 
       UUID emptied = order(moving, Kind.EVACUATE, home);
       assertThat(ended(lab, moving, emptied).state()).as(lab.state()).isEqualTo(Progress.DONE);
@@ -65,11 +65,11 @@ class EmptiedRegionIT {
         FaultLab.plan().observers("one").rejoins().policy(drills).start(directory)) {
       lab.hosts().open();
       LabNode home = lab.primary();
-      Moving moving = lab.leader().observer().moving();
+      MoveService moving = lab.leader().observer().moving();
 
       UUID there =
           moving.begin(
-              new Moving.Request(Kind.EVACUATE, home.region(), false, "to see it", true),
+              new MoveService.Request(Kind.EVACUATE, home.region(), false, "to see it", true),
               ANN,
               Set.of("ann"),
               null);
@@ -92,7 +92,7 @@ class EmptiedRegionIT {
         FaultLab.plan().observers("one").asynchronous().nodes("eu", "us").start(directory)) {
       LabNode home = lab.primary();
       LabNode target = lab.standbys().getFirst();
-      Moving moving = lab.leader().observer().moving();
+      MoveService moving = lab.leader().observer().moving();
       lab.pause(target);
 
       UUID id = order(moving, Kind.EVACUATE, home);
@@ -124,7 +124,7 @@ class EmptiedRegionIT {
         LabNode home = lab.primary();
         try (Succession succession = Succession.at(lab, moment)) {
           lab.pauseShortly(LeaseBelief.TTL); // until then the heir believes that it leads
-          Moving moving = succession.heir().observer().moving();
+          MoveService moving = succession.heir().observer().moving();
           UUID id = order(moving, Kind.EVACUATE, home);
           succession.dieBeforeTheRecord();
 
@@ -138,16 +138,16 @@ class EmptiedRegionIT {
     }
   }
 
-  private static Progress state(Moving moving, UUID id) {
+  private static Progress state(MoveService moving, UUID id) {
     return moving.move(id).orElseThrow().state();
   }
 
-  private static UUID order(Moving moving, Kind kind, LabNode home) {
-    Moving.Request request = new Moving.Request(kind, home.region(), false, "new racks");
+  private static UUID order(MoveService moving, Kind kind, LabNode home) {
+    MoveService.Request request = new MoveService.Request(kind, home.region(), false, "new racks");
     return moving.begin(request, ANN, Set.of("ann"), null);
   }
 
-  private static RegionMove ended(FaultLab lab, Moving moving, UUID id) {
+  private static RegionMove ended(FaultLab lab, MoveService moving, UUID id) {
     lab.await("the end of the move", () -> moving.move(id).orElseThrow().endedAt() != null);
     return moving.move(id).orElseThrow();
   }

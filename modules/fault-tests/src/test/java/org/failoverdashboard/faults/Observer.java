@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Ordering;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
@@ -143,8 +143,8 @@ final class Observer implements AutoCloseable {
   }
 
   /** Where people's orders go. */
-  Ordering ordering() {
-    return failover.ordering();
+  OrderService ordering() {
+    return failover.orderService();
   }
 
   /** Somebody pauses the cluster or resumes it, of which its Patroni is told first. */
@@ -153,8 +153,8 @@ final class Observer implements AutoCloseable {
   }
 
   /** Where regions are emptied and brought home. */
-  Moving moving() {
-    return failover.moving();
+  MoveService moving() {
+    return failover.moveService();
   }
 
   /** What it says would be done. */
@@ -163,8 +163,8 @@ final class Observer implements AutoCloseable {
   }
 
   /** Whether it says that it could act. */
-  Readying readying() {
-    return failover.readying();
+  ReadinessService readying() {
+    return failover.readinessService();
   }
 
   /** Where people order that it acts on what another installation holds. */

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LinkFault;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ClusterId;

@@ -18,7 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Gate;
@@ -66,7 +66,7 @@ public class ApprovalsResource {
   }
 
   @Inject private Approvals approvals;
-  @Inject private Ordering ordering;
+  @Inject private OrderService ordering;
   @Inject private Caller caller;
   @Inject private Gate gate;
 

@@ -16,7 +16,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.InventoryConflictException;
@@ -38,7 +38,7 @@ public class LosingNothing {
   public record GivenBack(List<String> changes) {}
 
   @Inject private SynchronousCommits commits;
-  @Inject private Readying readying;
+  @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
 

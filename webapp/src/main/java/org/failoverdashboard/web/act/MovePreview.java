@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.failover.api.Moving.Foreseen;
+import org.failoverdashboard.failover.api.MoveService.Foreseen;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 

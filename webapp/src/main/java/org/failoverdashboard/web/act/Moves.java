@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.history.api.events.EventLog;
@@ -26,7 +26,7 @@ public class Moves {
   /** An incident has its id from the moment in which it was told, which may be a while later. */
   private static final Duration TOLD_WITHIN = Duration.ofMinutes(15);
 
-  private Moving moving;
+  private MoveService moving;
   private Incidents incidents;
   private Inventory inventory;
   private Time time;
@@ -36,7 +36,7 @@ public class Moves {
   protected Moves() {}
 
   @Inject
-  public Moves(Moving moving, Incidents incidents, Inventory inventory, Time time) {
+  public Moves(MoveService moving, Incidents incidents, Inventory inventory, Time time) {
     this.moving = moving;
     this.incidents = incidents;
     this.inventory = inventory;

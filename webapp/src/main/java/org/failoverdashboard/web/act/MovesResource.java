@@ -22,7 +22,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.regions.api.InvalidInputException;
@@ -67,7 +67,7 @@ public class MovesResource {
   private static final String KEY = "Idempotency-Key";
   private static final int INCIDENTS = 200;
 
-  @Inject private Moving moving;
+  @Inject private MoveService moving;
   @Inject private Moves moves;
   @Inject private LabDrills labDrills;
   @Inject private Incidents incidents;
@@ -165,8 +165,8 @@ public class MovesResource {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
-    Moving.Request request =
-        new Moving.Request(
+    MoveService.Request request =
+        new MoveService.Request(
             kind, code, Boolean.TRUE.equals(form.failureDomain()), form.reason(), drill);
     if (Boolean.TRUE.equals(form.dryRun())) {
       return Response.ok(MovePreview.of(moving.foresee(request), incidents.recent(INCIDENTS)))

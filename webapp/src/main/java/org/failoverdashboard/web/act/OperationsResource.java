@@ -14,7 +14,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
@@ -29,7 +29,7 @@ import org.failoverdashboard.web.rest.PathIds;
 @Tag(name = "Act")
 @ApplicationScoped
 public class OperationsResource {
-  @Inject private Ordering ordering;
+  @Inject private OrderService ordering;
   @Inject private Caller caller;
 
   @GET

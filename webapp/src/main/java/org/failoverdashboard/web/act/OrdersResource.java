@@ -20,7 +20,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.Operation.Kind;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.InvalidInputException;
@@ -48,7 +48,7 @@ public class OrdersResource {
   private static final String KEY_MEANS =
       "Any text, up to 200 characters: the same key with the same order is the same order";
 
-  @Inject private Ordering ordering;
+  @Inject private OrderService ordering;
   @Inject private LabDrills labDrills;
   @Inject private Caller caller;
   @Inject private Inventory inventory;
@@ -186,12 +186,12 @@ public class OrdersResource {
         && cluster.node(target).isEmpty()
         && inventory.cluster(target).isPresent()
         && !caller.commanded().sees(target)) {
-      throw new InvalidInputException(List.of(Ordering.unknownTarget(cluster)));
+      throw new InvalidInputException(List.of(OrderService.unknownTarget(cluster)));
     }
   }
 
   private Response order(String name, Kind kind, @Nullable String key, @Nullable OrderForm form) {
-    Ordering.Request request = Requests.of(name, kind, form);
+    OrderService.Request request = Requests.of(name, kind, form);
     requireTarget(name, request.target());
     Actor by = caller.actor();
     if (Requests.isDryRun(form)) {

@@ -18,7 +18,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.web.access.Caller;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Act")
 @ApplicationScoped
 public class ReadinessResource {
-  @Inject private Readying readying;
+  @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
 

@@ -3,7 +3,7 @@ package org.failoverdashboard.web.act;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +17,14 @@ final class Requests {
    * @throws InvalidInputException when there is no body, a list holds nothing at some place, or
    *     there is what no order takes
    */
-  static Ordering.Request of(String cluster, Operation.Kind kind, @Nullable OrderForm form) {
+  static OrderService.Request of(String cluster, Operation.Kind kind, @Nullable OrderForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
     if (form.fault() != null) {
       throw new InvalidInputException("fault", "belongs to drills: POST /clusters/{name}/drill");
     }
-    return new Ordering.Request(cluster, kind, form.target(), lifts(form), form.reason());
+    return new OrderService.Request(cluster, kind, form.target(), lifts(form), form.reason());
   }
 
   private static List<String> lifts(OrderForm form) {

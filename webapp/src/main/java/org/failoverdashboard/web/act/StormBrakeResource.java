@@ -13,7 +13,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.failover.api.BrakeState;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public class StormBrakeResource {
     }
   }
 
-  @Inject private StormBraking braking;
+  @Inject private StormBrakeService braking;
   @Inject private Caller caller;
 
   @GET

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.failover.api.FailoverCapability;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.monitoring.api.RedisHealth;
@@ -21,7 +21,7 @@ public class DegradedParts {
   @Inject private EventBacklog recording;
   @Inject private SampleBacklog samples;
   @Inject private FailoverCapability capability;
-  @Inject private StormBraking braking;
+  @Inject private StormBrakeService braking;
   @Inject private Time time;
 
   private final LostLately lost = new LostLately();

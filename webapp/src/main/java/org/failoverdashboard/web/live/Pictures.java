@@ -3,7 +3,7 @@ package org.failoverdashboard.web.live;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -31,7 +31,7 @@ public class Pictures {
   @Inject private DegradedParts parts;
   @Inject private WhoWatches observers;
   @Inject private Simulations simulations;
-  @Inject private Readying readying;
+  @Inject private ReadinessService readying;
 
   /** Everything that is visible. Of what is told of all in one list, more is looked through. */
   Picture now(Visible visible) {

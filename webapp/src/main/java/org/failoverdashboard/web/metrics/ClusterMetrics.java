@@ -16,8 +16,8 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -41,10 +41,10 @@ class ClusterMetrics {
   private static final List<String> ROLES = List.of("primary", "standby");
 
   @Inject private ScopedRegistries registries;
-  @Inject private Readying readying;
+  @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
   @Inject private Watching watching;
-  @Inject private Moving moving;
+  @Inject private MoveService moving;
   @Inject private Time time;
 
   private final Map<String, Told> told = new ConcurrentHashMap<>();

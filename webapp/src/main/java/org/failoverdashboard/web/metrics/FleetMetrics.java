@@ -13,7 +13,7 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -31,7 +31,7 @@ import org.failoverdashboard.regions.api.DomainEvent;
 public class FleetMetrics {
   @Inject private MetricRegistry registry;
   @Inject private LiveState live;
-  @Inject private Readying readying;
+  @Inject private ReadinessService readying;
   @Inject private ControlDatabase database;
   @Inject private RedisHealth redis;
   @Inject private Incidents incidents;
@@ -86,7 +86,7 @@ public class FleetMetrics {
     }
   }
 
-  private static long findings(Readying readying, String check) {
+  private static long findings(ReadinessService readying, String check) {
     return readying.all().stream()
         .flatMap(readiness -> readiness.findings().stream())
         .filter(finding -> finding.check().equals(check))

@@ -6,7 +6,7 @@ import static org.assertj.core.groups.Tuple.tuple;
 
 import java.util.List;
 import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.failover.api.Moving.Foreseen;
+import org.failoverdashboard.failover.api.MoveService.Foreseen;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.web.act.MovePreview.Item;
 import org.jspecify.annotations.Nullable;

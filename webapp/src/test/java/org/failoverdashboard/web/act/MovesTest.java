@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
@@ -30,7 +30,8 @@ class MovesTest {
   private final List<String> asked = new ArrayList<>();
   private final Moves moves =
       new Moves(
-          fake(Moving.class, Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
+          fake(
+              MoveService.class, Map.of("moves", List.of(HOME, EMPTIED), "move", Optional.empty())),
           fake(
               Incidents.class,
               Map.of(

@@ -17,11 +17,11 @@ import org.failoverdashboard.alerting.domain.Pace;
 import org.failoverdashboard.alerting.domain.WatchedCluster;
 import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.RunningObserver;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
@@ -50,14 +50,14 @@ final class AlertWatch {
 
   private final LiveState live;
   private final Watching watching;
-  private final Readying readying;
+  private final ReadinessService readying;
   private final Incidents incidents;
   private final Charts charts;
   private final Observers observers;
-  private final StormBraking braking;
+  private final StormBrakeService braking;
   private final Approvals approvals;
   private final Appointments appointments;
-  private final Moving moving;
+  private final MoveService moving;
   private final RedisHealth sharing;
   private final EventBacklog recording;
   private final StoredAlerts alerts;
@@ -74,14 +74,14 @@ final class AlertWatch {
   AlertWatch(
       LiveState live,
       Watching watching,
-      Readying readying,
+      ReadinessService readying,
       Incidents incidents,
       Charts charts,
       Observers observers,
-      StormBraking braking,
+      StormBrakeService braking,
       Approvals approvals,
       Appointments appointments,
-      Moving moving,
+      MoveService moving,
       RedisHealth sharing,
       EventBacklog recording,
       StoredAlerts alerts,

@@ -19,10 +19,10 @@ import org.failoverdashboard.alerting.domain.AlertTable;
 import org.failoverdashboard.alerting.domain.NoticeBodies;
 import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.failover.api.Readying;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
@@ -179,14 +179,14 @@ class AlertingBeans {
   AlertWatch watch(
       LiveState live,
       Watching watching,
-      Readying readying,
+      ReadinessService readying,
       Incidents incidents,
       Charts charts,
       Observers observers,
-      StormBraking braking,
+      StormBrakeService braking,
       Approvals approvals,
       Appointments appointments,
-      Moving moving,
+      MoveService moving,
       RedisHealth sharing,
       EventBacklog recording,
       StoredAlerts alerts,

@@ -21,9 +21,9 @@ import org.failoverdashboard.alerting.domain.WatchedCluster;
 import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.BrakeState;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Readying;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
@@ -55,7 +55,7 @@ class AlertWatchTest {
         new AlertWatch(
             asked(LiveState.class, () -> List.of(orders)),
             asked(Watching.class, () -> Optional.of(commit)),
-            asked(Readying.class, Optional::empty),
+            asked(ReadinessService.class, Optional::empty),
             asked(Incidents.class, List::of),
             asked(
                 Charts.class,
@@ -63,10 +63,10 @@ class AlertWatchTest {
                     Optional.<Object>ofNullable(days.poll())
                         .orElseThrow(() -> new HistoryUnavailableException(new SQLException()))),
             List::of,
-            asked(StormBraking.class, () -> new BrakeState("one", true, null)),
+            asked(StormBrakeService.class, () -> new BrakeState("one", true, null)),
             asked(Approvals.class, List::of),
             asked(Appointments.class, List::of),
-            asked(Moving.class, Set::of),
+            asked(MoveService.class, Set::of),
             () -> true,
             () -> new EventBacklog.Status(true, 0, 0, 0, 0),
             unused(time),

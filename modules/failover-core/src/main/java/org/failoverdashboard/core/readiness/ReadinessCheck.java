@@ -1,28 +1,5 @@
 package org.failoverdashboard.core.readiness;
 
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
-import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
-import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
-import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
-import java.time.Instant;
-import java.util.Comparator;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.domain.StandbyName;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.Response;
-import org.failoverdashboard.regions.api.RightQuestions;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
@@ -34,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.regions.api.Node;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +48,6 @@ record ReadinessCheck(
           "max_wal_senders",
           "max_prepared_transactions",
           "max_locks_per_transaction");
-
 
   /**
    * @param node the server it is about; empty for the whole cluster

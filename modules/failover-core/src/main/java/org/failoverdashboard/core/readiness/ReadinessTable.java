@@ -1,40 +1,20 @@
 package org.failoverdashboard.core.readiness;
 
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
-import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
-import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
 import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
 
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.domain.StandbyName;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.Response;
-import org.failoverdashboard.regions.api.RightQuestions;
 
 /**
  * The checks that tell whether the program could act now. Every row is tried; docs/readiness.md is
- * drawn from them. Another check is another row in the class of its subject; one that bars a standby stands above {@code
- * nobody-left}, which counts those.
+ * drawn from them. Another check is another row in the class of its subject; one that bars a
+ * standby stands above {@code nobody-left}, which counts those.
  */
 public final class ReadinessTable {
   private static final Set<String> WHY_WATCHED =
@@ -44,13 +24,18 @@ public final class ReadinessTable {
           ManagementChecks.HELD,
           ManagementChecks.TAKEN);
 
-
-
-
-
-
   static final List<ReadinessCheck> ROWS =
-      Stream.of(ManagementChecks.ROWS, ControlChecks.ROWS, PromotionChecks.ROWS, WriteChecks.ROWS, SwitchoverChecks.ROWS, RejoinChecks.ROWS, ProtectionChecks.ROWS, UpkeepChecks.ROWS).flatMap(List::stream).toList();
+      Stream.of(
+              ManagementChecks.ROWS,
+              ControlChecks.ROWS,
+              PromotionChecks.ROWS,
+              WriteChecks.ROWS,
+              SwitchoverChecks.ROWS,
+              RejoinChecks.ROWS,
+              ProtectionChecks.ROWS,
+              UpkeepChecks.ROWS)
+          .flatMap(List::stream)
+          .toList();
 
   private ReadinessTable() {}
 
@@ -88,11 +73,4 @@ public final class ReadinessTable {
         || row.id().startsWith(ManagementChecks.PATRONI)
         || row.severity() == WORTH_KNOWING;
   }
-
-
-
-
-
-
-
 }

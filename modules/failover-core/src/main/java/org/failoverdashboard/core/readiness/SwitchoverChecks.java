@@ -1,39 +1,15 @@
 package org.failoverdashboard.core.readiness;
 
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_BOTH;
-import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_FAILOVER;
 import static org.failoverdashboard.core.api.Finding.Severity.FORBIDS_SWITCHOVER;
-import static org.failoverdashboard.core.api.Finding.Severity.HOLDS_WRITES_UP;
-import static org.failoverdashboard.core.api.Finding.Severity.LONG_WAY_BACK;
-import static org.failoverdashboard.core.api.Finding.Severity.WORTH_KNOWING;
-import java.time.Instant;
-import java.util.Comparator;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
+import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
+
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.domain.StandbyName;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.Response;
 import org.failoverdashboard.regions.api.RightQuestions;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.RELOAD;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.LIMITS;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofPrimary;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.ofAll;
-import static org.failoverdashboard.core.readiness.ReadinessCheck.hitsOn;
 
 /** What forbids a switchover, though it would not stop a failover. */
 final class SwitchoverChecks {

@@ -97,7 +97,7 @@ public final class Rejoiner {
   private final Leadership leadership;
   private final Situation situation;
   private final Preflight preflight;
-  private final Optional<Rejoining> rejoining;
+  private final Optional<RejoinAction> rejoinAction;
   private final Journal journal;
   private final Time time;
   private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
@@ -114,7 +114,7 @@ public final class Rejoiner {
       Leadership leadership,
       Situation situation,
       Preflight preflight,
-      Optional<Rejoining> rejoining,
+      Optional<RejoinAction> rejoinAction,
       Journal journal,
       Time time) {
     this.records = records;
@@ -122,7 +122,7 @@ public final class Rejoiner {
     this.leadership = leadership;
     this.situation = situation;
     this.preflight = preflight;
-    this.rejoining = rejoining;
+    this.rejoinAction = rejoinAction;
     this.journal = journal;
     this.time = time;
   }
@@ -342,7 +342,7 @@ public final class Rejoiner {
   private void start(Stranded stranded) {
     Cluster cluster = stranded.cluster();
     Node node = stranded.node();
-    if (rejoining.isEmpty() || stranded.onlyCopy()) {
+    if (rejoinAction.isEmpty() || stranded.onlyCopy()) {
       write(
           stranded.incident(),
           cluster,
@@ -374,7 +374,7 @@ public final class Rejoiner {
         node,
         "node.rejoin_started",
         "running the rejoin command" + stranded.why());
-    rejoining
+    rejoinAction
         .get()
         .begin(
             cluster,
@@ -385,7 +385,7 @@ public final class Rejoiner {
   }
 
   /** Once its node has streamed, another command may work on that, and this one cannot fail. */
-  private void ended(Stranded stranded, long begun, Rejoining.Result result) {
+  private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
     Node node = stranded.node();
     if (Long.valueOf(begun).equals(running.get(node.id()))) {
       situation.workEnded(node.id());

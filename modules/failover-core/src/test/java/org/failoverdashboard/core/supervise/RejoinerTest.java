@@ -36,7 +36,7 @@ class RejoinerTest {
   private final Situation situation = room.situation();
   private final List<String> begun = new ArrayList<>();
   private final List<String> names = new ArrayList<>();
-  private final List<Consumer<Rejoining.Result>> ends = new ArrayList<>();
+  private final List<Consumer<RejoinAction.Result>> ends = new ArrayList<>();
   private final Rejoiner rejoiner = rejoiner(Optional.of(this::begin));
 
   private void begin(
@@ -44,7 +44,7 @@ class RejoinerTest {
       Node node,
       Node primary,
       String applicationName,
-      Consumer<Rejoining.Result> ended) {
+      Consumer<RejoinAction.Result> ended) {
     begun.add(node.name() + " follows " + primary.name());
     names.add(applicationName);
     ends.add(ended);
@@ -221,7 +221,7 @@ class RejoinerTest {
     tendFromTheStart();
     assertThat(situation.workedOn()).containsExactly(room.seen.node("alpha").id());
 
-    ends.getLast().accept(new Rejoining.Result(true, ""));
+    ends.getLast().accept(new RejoinAction.Result(true, ""));
     assertThat(situation.workedOn()).isEmpty();
   }
 
@@ -241,7 +241,7 @@ class RejoinerTest {
     tendFromTheStart();
     assertThat(begun).as("it is away again").hasSize(2);
 
-    ends.getFirst().accept(new Rejoining.Result(false, "stopped"));
+    ends.getFirst().accept(new RejoinAction.Result(false, "stopped"));
     rejoiner.tend();
     assertThat(situation.workedOn()).as("by the second").hasSize(1);
     assertThat(begun).as("one command at a time").hasSize(2);
@@ -391,10 +391,10 @@ class RejoinerTest {
   void whatCameOfItIsTold() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
-    ends.getLast().accept(new Rejoining.Result(false, "no space left"));
+    ends.getLast().accept(new RejoinAction.Result(false, "no space left"));
     room.passes(Duration.ofSeconds(5));
     rejoiner.tend();
-    ends.getLast().accept(new Rejoining.Result(true, "copied"));
+    ends.getLast().accept(new RejoinAction.Result(true, "copied"));
 
     assertThat(room.told.stream().map(event -> event.type() + ": " + event.reason()))
         .containsExactly(
@@ -464,7 +464,7 @@ class RejoinerTest {
     assertThat(begun).containsExactly("alpha follows beta", "gamma follows beta");
 
     room.seen = failedOver().refuses("alpha").streams("gamma", 1100, 2, "beta");
-    ends.getLast().accept(new Rejoining.Result(true, ""));
+    ends.getLast().accept(new RejoinAction.Result(true, ""));
     rejoiner.tend();
     assertThat(room.toldTypes()).endsWith("node.rejoin_ended", "node.rejoined");
     assertThat(room.told.getLast().payload()).containsEntry("node", "gamma");
@@ -632,17 +632,17 @@ class RejoinerTest {
   }
 
   private void endLast(boolean well) {
-    ends.getLast().accept(new Rejoining.Result(well, ""));
+    ends.getLast().accept(new RejoinAction.Result(well, ""));
   }
 
-  private Rejoiner rejoiner(Optional<Rejoining> rejoining) {
+  private Rejoiner rejoiner(Optional<RejoinAction> rejoinAction) {
     return new Rejoiner(
         room.records,
         room,
         room.records,
         situation,
         Preflight.NONE,
-        rejoining,
+        rejoinAction,
         room.journal(),
         room);
   }

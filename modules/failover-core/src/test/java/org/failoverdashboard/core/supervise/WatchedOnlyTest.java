@@ -180,7 +180,7 @@ class WatchedOnlyTest implements Preflight {
             false,
             false));
     List<String> begun = new ArrayList<>();
-    Rejoining rejoining = (cluster, node, primary, as, ended) -> begun.add(node.name());
+    RejoinAction rejoinAction = (cluster, node, primary, as, ended) -> begun.add(node.name());
     lately = watchedOnly();
     Rejoiner rejoiner =
         new Rejoiner(
@@ -189,7 +189,7 @@ class WatchedOnlyTest implements Preflight {
             room.records,
             room.situation(),
             this,
-            Optional.of(rejoining),
+            Optional.of(rejoinAction),
             room.journal(),
             room);
 

@@ -38,8 +38,9 @@ public interface Appointments {
       Duration window,
       @Nullable String reason) {
     /** The order that is placed when its time has come. */
-    public Ordering.Request order() {
-      return new Ordering.Request(cluster, Operation.Kind.SWITCHOVER, target, List.of(), reason);
+    public OrderService.Request order() {
+      return new OrderService.Request(
+          cluster, Operation.Kind.SWITCHOVER, target, List.of(), reason);
     }
   }
 

@@ -19,8 +19,8 @@ import org.failoverdashboard.core.supervise.Handover;
 import org.failoverdashboard.core.supervise.Journal;
 import org.failoverdashboard.core.supervise.Means;
 import org.failoverdashboard.core.supervise.Patroni;
+import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.core.supervise.Rejoiner;
-import org.failoverdashboard.core.supervise.Rejoining;
 import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.failover.api.Appointments;
@@ -28,11 +28,11 @@ import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.FailoverCapability;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.api.Readying;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.NodeConnections;
@@ -229,7 +229,7 @@ public final class FailoverAssembly {
             given.time());
     this.approvals =
         new RecordedApprovals(
-            ordering(),
+            orderService(),
             new OperationReader(given.database()),
             new ApprovalStore(given.database(), given.events()),
             journal,
@@ -249,7 +249,7 @@ public final class FailoverAssembly {
         new MoveSchedule(
             moves,
             moveStore,
-            ordering(),
+            orderService(),
             given.inventory(),
             given.watching(),
             situation,
@@ -330,13 +330,13 @@ public final class FailoverAssembly {
   }
 
   private Rejoiner rejoiner() {
-    Optional<Rejoining> rejoining =
+    Optional<RejoinAction> rejoinAction =
         given
             .rejoinCommand()
             .map(words ->
                 new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
     return new Rejoiner(
-        ledger, given.watching(), lease, situation, readiness, rejoining, journal, given.time());
+        ledger, given.watching(), lease, situation, readiness, rejoinAction, journal, given.time());
   }
 
   /** What would be done if a primary were lost now. */
@@ -350,7 +350,7 @@ public final class FailoverAssembly {
   }
 
   /** Whether the program could act now. */
-  public Readying readying() {
+  public ReadinessService readinessService() {
     return readiness;
   }
 
@@ -360,7 +360,7 @@ public final class FailoverAssembly {
   }
 
   /** Where people's orders go. */
-  public Ordering ordering() {
+  public OrderService orderService() {
     return orders();
   }
 
@@ -396,7 +396,7 @@ public final class FailoverAssembly {
   }
 
   /** Where regions are emptied and brought home. */
-  public Moving moving() {
+  public MoveService moveService() {
     return moves;
   }
 
@@ -416,7 +416,7 @@ public final class FailoverAssembly {
   }
 
   /** The storm brake of this observer. */
-  public StormBraking stormBraking() {
+  public StormBrakeService stormBrakeService() {
     return recordedBrake;
   }
 

@@ -16,11 +16,11 @@ import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.FailoverCapability;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.api.Readying;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.NodeConnections;
@@ -102,8 +102,8 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  Readying readying(FailoverAssembly failover) {
-    return failover.readying();
+  ReadinessService readinessService(FailoverAssembly failover) {
+    return failover.readinessService();
   }
 
   @Produces
@@ -114,14 +114,14 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  Ordering ordering(FailoverAssembly failover) {
-    return failover.ordering();
+  OrderService orderService(FailoverAssembly failover) {
+    return failover.orderService();
   }
 
   @Produces
   @Singleton
-  Moving moving(FailoverAssembly failover) {
-    return failover.moving();
+  MoveService moveService(FailoverAssembly failover) {
+    return failover.moveService();
   }
 
   @Produces
@@ -144,7 +144,7 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  StormBraking stormBraking(FailoverAssembly failover) {
-    return failover.stormBraking();
+  StormBrakeService stormBrakeService(FailoverAssembly failover) {
+    return failover.stormBrakeService();
   }
 }

@@ -18,7 +18,7 @@ import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.failover.internal.OrderCheck.Checked;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Watching;

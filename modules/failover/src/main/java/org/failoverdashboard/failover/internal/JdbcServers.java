@@ -20,7 +20,7 @@ final class JdbcServers implements Servers {
   private final Promoting promoting;
   private final Fence fence;
   private final Senders senders;
-  private final Quiescing quiescing;
+  private final Quiescence quiescence;
   private final Function<Node, Lsn> heldBefore;
 
   JdbcServers(NodeConnections connections, Sightings sightings, Senders senders, Time time) {
@@ -59,7 +59,7 @@ final class JdbcServers implements Servers {
     this.promoting = new Promoting(sql, receivers::takeSeenWritable, time);
     this.fence = new Fence(sql);
     this.senders = senders;
-    this.quiescing = new Quiescing(sql, new VirtualTogether(Thread.ofVirtual().factory()), time);
+    this.quiescence = new Quiescence(sql, new VirtualTogether(Thread.ofVirtual().factory()), time);
     this.heldBefore = heldBefore;
   }
 
@@ -70,9 +70,9 @@ final class JdbcServers implements Servers {
 
   @Override
   public Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException {
-    Together.Pending<String> insisting = quiescing.lookBesideCutOf(standby);
+    Together.Pending<String> insisting = quiescence.lookBesideCutOf(standby);
     Reading reading = receivers.cut(standby, patience).ofOneThatHeld(heldBefore.apply(standby));
-    Quiescing.refuseInsisting(insisting.await());
+    Quiescence.refuseInsisting(insisting.await());
     return reading;
   }
 
@@ -127,7 +127,7 @@ final class JdbcServers implements Servers {
   @Override
   public Lsn quiesce(Node primary, long term, Duration patience)
       throws ServerException, InterruptedException {
-    return quiescing.quiesce(primary, term, patience);
+    return quiescence.quiesce(primary, term, patience);
   }
 
   @Override
@@ -138,12 +138,12 @@ final class JdbcServers implements Servers {
   @Override
   public Lsn catchUp(Node standby, Lsn position, Duration patience)
       throws ServerException, InterruptedException {
-    return quiescing.catchUp(standby, position, patience);
+    return quiescence.catchUp(standby, position, patience);
   }
 
   @Override
   public void release(Node primary, long term) throws ServerException {
-    quiescing.release(primary, term);
+    quiescence.release(primary, term);
   }
 
   @Override

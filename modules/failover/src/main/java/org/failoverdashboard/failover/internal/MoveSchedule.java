@@ -17,9 +17,9 @@ import org.failoverdashboard.core.domain.SwitchoverTargets;
 import org.failoverdashboard.core.supervise.Leadership;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.failover.api.Moving.Request;
+import org.failoverdashboard.failover.api.MoveService.Request;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -63,7 +63,7 @@ final class MoveSchedule {
 
   private final RegionMoves moves;
   private final MoveStore store;
-  private final Ordering ordering;
+  private final OrderService orderService;
   private final Inventory inventory;
   private final Watching watching;
   private final Situation situation;
@@ -73,7 +73,7 @@ final class MoveSchedule {
   MoveSchedule(
       RegionMoves moves,
       MoveStore store,
-      Ordering ordering,
+      OrderService orderService,
       Inventory inventory,
       Watching watching,
       Situation situation,
@@ -81,7 +81,7 @@ final class MoveSchedule {
       Leadership leadership) {
     this.moves = moves;
     this.store = store;
-    this.ordering = ordering;
+    this.orderService = orderService;
     this.inventory = inventory;
     this.watching = watching;
     this.situation = situation;
@@ -177,21 +177,21 @@ final class MoveSchedule {
    * @param busy the hosts that are to be left alone; those of whoever is ordered are added
    */
   private long orderNext(Stored move, Set<String> busy) throws SQLException {
-    long moving = move.rows().stream().filter(Row::moves).count();
+    long moveService = move.rows().stream().filter(Row::moves).count();
     int atOnce = atOnce(move.move().clusters());
     for (Row row : move.rows()) {
       boolean next =
-          moving < atOnce
+          moveService < atOnce
               && row.member().state() == State.WAITING
               && !row.busy()
               && hosts(row).noneMatch(busy::contains)
               && (move.move().kind() == Kind.EVACUATE || isWell(row.home()));
       if (next && order(move, row)) {
-        moving++;
+        moveService++;
         hosts(row).forEach(busy::add);
       }
     }
-    return moving;
+    return moveService;
   }
 
   private Stream<String> hosts(Row row) {
@@ -295,15 +295,15 @@ final class MoveSchedule {
             .cluster(row.home().cluster())
             .filter(cluster -> moves.practises(move.move().kind(), move.move().drill(), cluster))
             .isPresent();
-    Ordering.Request order =
-        new Ordering.Request(
+    OrderService.Request order =
+        new OrderService.Request(
             row.member().cluster(),
             practises ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER,
             back ? row.member().home() : null,
             List.of(),
             cut(reason));
     try {
-      ordering.place(order, move.move().orderedBy(), move.responsible(), move.key(row));
+      orderService.place(order, move.move().orderedBy(), move.responsible(), move.key(row));
       return true;
     } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
       // Another order of the cluster runs, or its inventory has just changed.

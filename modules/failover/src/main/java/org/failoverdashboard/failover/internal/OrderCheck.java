@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.InvalidInputException.Violation;
@@ -59,7 +59,7 @@ final class OrderCheck {
     }
     Optional<Node> named = cluster.node(request.target());
     if (named.isEmpty()) {
-      wrong.add(Ordering.unknownTarget(cluster));
+      wrong.add(OrderService.unknownTarget(cluster));
     } else if (request.kind() != Operation.Kind.ADOPT
         && named.get().id().equals(cluster.primary())) {
       wrong.add(new Violation("target", request.target() + " is the primary already"));

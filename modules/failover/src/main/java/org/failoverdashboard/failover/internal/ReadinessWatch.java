@@ -1,8 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
-import java.sql.SQLException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -27,8 +25,6 @@ import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.readiness.Inspection;
-import org.failoverdashboard.core.readiness.Inspection.Fact;
-import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessTable;
 import org.failoverdashboard.core.readiness.Title;
 import org.failoverdashboard.core.readiness.WhoActs;
@@ -37,11 +33,10 @@ import org.failoverdashboard.core.supervise.Leadership;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.api.Readying;
+import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
@@ -56,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * Tries for every cluster, again and again and without effect, what a failover or a switchover
  * would need, and remembers what came of it.
  */
-final class ReadinessWatch implements Readying, Preflight {
+final class ReadinessWatch implements ReadinessService, Preflight {
   /** How often some clusters have their turn, and after how many turns each had one. */
   static final Duration TURN = Duration.ofMillis(500);
 
@@ -74,8 +69,6 @@ final class ReadinessWatch implements Readying, Preflight {
   /** So old may be what tells who else acts on the servers, when something is done there. */
   static final Duration SHORT_WHILE = Duration.ofMinutes(1);
 
-
-
   /**
    * What is known of a cluster.
    *
@@ -91,7 +84,6 @@ final class ReadinessWatch implements Readying, Preflight {
       WhoActs acts,
       Readiness readiness,
       List<Finding> told) {}
-
 
   private final ServerInspector inspector;
   private final Watching watching;
@@ -198,7 +190,6 @@ final class ReadinessWatch implements Readying, Preflight {
     return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
-
   /** The rules would refuse whoever has not been looked at yet. */
   private static boolean isSeen(ClusterObserved seen) {
     return seen.observations().nodes().stream().allMatch(node -> node.latest() != null);
@@ -294,7 +285,9 @@ final class ReadinessWatch implements Readying, Preflight {
     }
     // Another installation says so on the servers a moment before it begins with what is ordered.
     Optional<Readiness> lately = within(heldHere(id(seen)) ? SHORT_WHILE : MOMENT, seen);
-    return lately.isPresent() ? lately.get() : look(seen, node -> inspector.inspectQuickly(node, seen));
+    return lately.isPresent()
+        ? lately.get()
+        : look(seen, node -> inspector.inspectQuickly(node, seen));
   }
 
   /** Where Patroni was declared since the last look, it decides from that moment on. */
@@ -324,7 +317,6 @@ final class ReadinessWatch implements Readying, Preflight {
   private Readiness look(ClusterObserved seen) throws InterruptedException {
     return look(seen, node -> inspector.inspect(node, seen));
   }
-
 
   private Readiness look(ClusterObserved seen, Function<Node, Inspection> inspecting)
       throws InterruptedException {
@@ -360,12 +352,6 @@ final class ReadinessWatch implements Readying, Preflight {
             patroni.decides(cluster.id()) ? patroni.look(cluster) : null)
         .since(whoActs(cluster.id()));
   }
-
-
-
-
-
-
 
   /**
    * Only what two looks found, or missed, is told: a session or a query that is there for a moment

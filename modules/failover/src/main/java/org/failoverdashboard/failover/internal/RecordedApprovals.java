@@ -11,7 +11,7 @@ import org.failoverdashboard.core.domain.SecondPerson;
 import org.failoverdashboard.core.supervise.Journal;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.internal.ApprovalStore.Asked;
 import org.failoverdashboard.failover.internal.OperationStore.Risk;
 import org.failoverdashboard.regions.api.Actor;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * greater than the one that was shown to them.
  */
 final class RecordedApprovals implements Approvals {
-  private final Ordering ordering;
+  private final OrderService orderService;
   private final OperationReader reader;
   private final ApprovalStore store;
   private final Journal journal;
@@ -39,12 +39,12 @@ final class RecordedApprovals implements Approvals {
    * @param wake tells, where this observer leads, that something may be carried out
    */
   RecordedApprovals(
-      Ordering ordering,
+      OrderService orderService,
       OperationReader reader,
       ApprovalStore store,
       Journal journal,
       Runnable wake) {
-    this.ordering = ordering;
+    this.orderService = orderService;
     this.reader = reader;
     this.store = store;
     this.journal = journal;
@@ -77,14 +77,14 @@ final class RecordedApprovals implements Approvals {
   }
 
   private Decision decideAgain(Operation operation) {
-    Ordering.Request request =
-        new Ordering.Request(
+    OrderService.Request request =
+        new OrderService.Request(
             operation.cluster(),
             operation.kind(),
             operation.target(),
             operation.lifts(),
             operation.reason());
-    return ordering.wouldDecide(request, operation.orderedBy());
+    return orderService.wouldDecide(request, operation.orderedBy());
   }
 
   @Override

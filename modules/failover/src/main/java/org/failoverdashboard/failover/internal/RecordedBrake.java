@@ -9,7 +9,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.supervise.FleetBrake;
 import org.failoverdashboard.failover.api.BrakeState;
-import org.failoverdashboard.failover.api.StormBraking;
+import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.EventStore;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The storm brake of this observer, taken off by an order that is recorded first, with its event,
  * so that the other observers take theirs off as well.
  */
-final class RecordedBrake implements StormBraking {
+final class RecordedBrake implements StormBrakeService {
   private static final String INSERT =
       """
       insert into storm_brake_release (id, ordered_kind, ordered_by, reason) values (?, ?, ?, ?)

@@ -16,7 +16,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.SecondPerson;
 import org.failoverdashboard.core.supervise.Journal;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.internal.OperationStore.Risk;
 import org.failoverdashboard.failover.internal.OrderCheck.Checked;
 import org.failoverdashboard.regions.api.Actor;
@@ -30,7 +30,7 @@ import org.failoverdashboard.regions.api.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /** Takes orders, records them, and tells what came of them. */
-final class RecordedOrders implements Ordering {
+final class RecordedOrders implements OrderService {
   /** After every id there will ever be. */
   private static final UUID NEWEST = new UUID(-1, -1);
 

@@ -27,7 +27,7 @@ import org.failoverdashboard.core.supervise.Journal;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.failover.api.Moving;
+import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * Takes the orders that empty regions and bring them home: says beforehand what each would come to,
  * records it with its clusters, and holds or ends it. {@link MoveSchedule} carries them out.
  */
-final class RegionMoves implements Moving {
+final class RegionMoves implements MoveService {
   /** Patroni is asked over the network, and takes seconds where it is silent. */
   private static final int MOST_FORESEEN_AT_ONCE = 64;
 

@@ -12,8 +12,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.supervise.Rejoining;
-import org.failoverdashboard.core.supervise.Rejoining.Result;
+import org.failoverdashboard.core.supervise.RejoinAction;
+import org.failoverdashboard.core.supervise.RejoinAction.Result;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.Time;
@@ -50,7 +50,7 @@ final class RejoinCommand {
   }
 
   /** Runs it each time in a thread of its own. */
-  Rejoining in(ThreadFactory threads) {
+  RejoinAction in(ThreadFactory threads) {
     return (cluster, node, primary, applicationName, ended) -> {
       Thread thread =
           threads.newThread(() -> ended.accept(runOrStop(cluster, node, primary, applicationName)));

@@ -3,54 +3,24 @@ package org.failoverdashboard.failover.internal;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Finding;
-import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.readiness.Inspection;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.core.readiness.ReadinessTable;
-import org.failoverdashboard.core.readiness.Title;
-import org.failoverdashboard.core.readiness.WhoActs;
-import org.failoverdashboard.core.supervise.Journal;
-import org.failoverdashboard.core.supervise.Leadership;
-import org.failoverdashboard.core.supervise.Patroni;
-import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.failover.api.ReadinessChanged;
-import org.failoverdashboard.failover.api.Readying;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.Turns;
-import org.jspecify.annotations.Nullable;
 
 /** Asks a server for all that the checks of readiness are about, and waits no longer than suits. */
 final class ServerInspector {
@@ -71,7 +41,8 @@ final class ServerInspector {
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
-  ServerInspector(NodeConnections connections, Watching watching, ThreadFactory threads, Time time) {
+  ServerInspector(
+      NodeConnections connections, Watching watching, ThreadFactory threads, Time time) {
     this.connections = connections;
     this.watching = watching;
     this.unlogged = new UnloggedTables(connections, threads, time);
@@ -119,7 +90,8 @@ final class ServerInspector {
 
   /** As it is now: it may have fallen silent while it was asked. */
   private boolean isAway(Node node, ClusterObserved seen) {
-    return away(watching.cluster(seen.observations().cluster().id()).orElse(seen)).contains(node.id());
+    return away(watching.cluster(seen.observations().cluster().id()).orElse(seen))
+        .contains(node.id());
   }
 
   private Inspection inspect(Node node, Duration patience) {

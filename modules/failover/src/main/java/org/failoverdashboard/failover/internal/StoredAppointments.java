@@ -27,7 +27,7 @@ import org.failoverdashboard.failover.api.Appointment;
 import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Operation;
-import org.failoverdashboard.failover.api.Ordering;
+import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.domain.Due;
 import org.failoverdashboard.failover.domain.Homecoming;
 import org.failoverdashboard.failover.internal.AppointmentStore.Stored;
@@ -146,7 +146,7 @@ final class StoredAppointments implements Appointments {
     // To another cluster it is switched over at once only; of that nobody learns here.
     Cluster of = inventory.cluster(request.cluster()).orElse(null);
     if (of != null && request.target() != null && of.node(request.target()).isEmpty()) {
-      throw new InvalidInputException(List.of(Ordering.unknownTarget(of)));
+      throw new InvalidInputException(List.of(OrderService.unknownTarget(of)));
     }
     Decision decision = orders.wouldDecide(request.order(), by);
     check(request);

@@ -22,7 +22,7 @@ import org.failoverdashboard.failover.api.Approvals.Assessment;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;

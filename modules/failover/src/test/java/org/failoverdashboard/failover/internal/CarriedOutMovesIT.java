@@ -25,8 +25,8 @@ import org.failoverdashboard.core.supervise.Journal;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.failover.api.Moving;
-import org.failoverdashboard.failover.api.Moving.Foreseen;
+import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.MoveService.Foreseen;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
@@ -197,7 +197,10 @@ class CarriedOutMovesIT extends ThreeClusters {
     node(1, other, "ap");
     UUID id =
         moves.begin(
-            new Moving.Request(Kind.EVACUATE, "eu", true, "new racks"), ANN, Set.of("ann"), null);
+            new MoveService.Request(Kind.EVACUATE, "eu", true, "new racks"),
+            ANN,
+            Set.of("ann"),
+            null);
     primary(1, other);
     primary(2, away(2));
     moves.hold(id, true, ANN);
@@ -205,7 +208,10 @@ class CarriedOutMovesIT extends ThreeClusters {
 
     UUID back =
         moves.begin(
-            new Moving.Request(Kind.RETURN, "eu", true, "all is well"), ANN, Set.of("ann"), null);
+            new MoveService.Request(Kind.RETURN, "eu", true, "all is well"),
+            ANN,
+            Set.of("ann"),
+            null);
 
     assertThat(move(back).move().clusters())
         .extracting(Member::cluster, Member::state)
@@ -482,7 +488,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     leaves("eu", THIRD);
     leaves("ap", THIRD);
     silent.add(home(1));
-    Moving.Request all = new Moving.Request(Kind.RETURN, "eu", true, "all is well");
+    MoveService.Request all = new MoveService.Request(Kind.RETURN, "eu", true, "all is well");
     UUID back = moves.begin(all, ANN, Set.of("ann"), null);
 
     leaves("ap", away(1));
@@ -511,7 +517,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     homeOfThird = "ap";
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     execute("update node set region_code = 'ap' where id = '%s'".formatted(home(3)));
-    Moving.Request all = new Moving.Request(Kind.EVACUATE, "eu", true, "new racks");
+    MoveService.Request all = new MoveService.Request(Kind.EVACUATE, "eu", true, "new racks");
     assertThat(foresee(Kind.EVACUATE)).extracting(Foreseen::cluster).containsExactly("c1", "c2");
     assertThat(moves.foresee(all))
         .extracting(Foreseen::target)
@@ -529,7 +535,10 @@ class CarriedOutMovesIT extends ThreeClusters {
     assertThatThrownBy(() -> begin(Kind.RETURN)).hasMessageContaining("emptied together with ap");
     UUID back =
         moves.begin(
-            new Moving.Request(Kind.RETURN, "ap", true, "all is well"), ANN, Set.of("ann"), null);
+            new MoveService.Request(Kind.RETURN, "ap", true, "all is well"),
+            ANN,
+            Set.of("ann"),
+            null);
     assertThat(store.closed()).isEmpty();
     assertThat(move(back).move().clusters())
         .extracting(Member::home)
@@ -542,7 +551,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     third();
     leaves("eu", THIRD);
     leaves("ap", away(1));
-    Moving.Request all = new Moving.Request(Kind.RETURN, "eu", true, "all is well");
+    MoveService.Request all = new MoveService.Request(Kind.RETURN, "eu", true, "all is well");
 
     assertThat(moves.foresee(all)).extracting(Foreseen::target).containsExactly("eu1");
     UUID back = moves.begin(all, ANN, Set.of("ann"), null);
@@ -681,7 +690,8 @@ class CarriedOutMovesIT extends ThreeClusters {
   @Test
   void whoeverLeadsAfterADrillBringsTheRegionHomeOnce() throws SQLException {
     practising.add(cluster(1));
-    Moving.Request drill = new Moving.Request(Kind.EVACUATE, "eu", false, "x".repeat(2000), true);
+    MoveService.Request drill =
+        new MoveService.Request(Kind.EVACUATE, "eu", false, "x".repeat(2000), true);
     UUID there = moves.begin(drill, ANN, Set.of("ann"), null);
     schedule.tend();
     assertThat(kind(there, 1)).isEqualTo(Operation.Kind.DRILL);
@@ -713,7 +723,7 @@ class CarriedOutMovesIT extends ThreeClusters {
     atPatroni.add(cluster(2));
     empty();
     begin(Kind.RETURN);
-    Moving.Request drill = new Moving.Request(Kind.EVACUATE, "eu", false, "to see", true);
+    MoveService.Request drill = new MoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
     moves.begin(drill, ANN, Set.of("ann"), null);
     schedule.tend();
     schedule.tend();
@@ -729,7 +739,7 @@ class CarriedOutMovesIT extends ThreeClusters {
 
   @Test
   void whoeverAllowsNoDrillIsForeseenToStay() {
-    Moving.Request drill = new Moving.Request(Kind.EVACUATE, "eu", false, "to see", true);
+    MoveService.Request drill = new MoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
 
     assertThat(moves.foresee(drill))
         .extracting(Foreseen::blockedBy)
@@ -796,17 +806,17 @@ class CarriedOutMovesIT extends ThreeClusters {
     return moves.foresee(request(kind, region));
   }
 
-  private static Moving.Request request(Kind kind) {
+  private static MoveService.Request request(Kind kind) {
     return request(kind, "eu");
   }
 
   /** Of eu and ap. */
-  private static Moving.Request domain(Kind kind) {
-    return new Moving.Request(kind, "eu", true, "new racks");
+  private static MoveService.Request domain(Kind kind) {
+    return new MoveService.Request(kind, "eu", true, "new racks");
   }
 
-  private static Moving.Request request(Kind kind, String region) {
-    return new Moving.Request(kind, region, false, "new racks");
+  private static MoveService.Request request(Kind kind, String region) {
+    return new MoveService.Request(kind, region, false, "new racks");
   }
 
   /**

@@ -10,7 +10,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Ordered;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
-import org.failoverdashboard.failover.api.Ordering.Request;
+import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.UuidV7;
 import org.jspecify.annotations.Nullable;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.core.supervise.Rejoining.Result;
+import org.failoverdashboard.core.supervise.RejoinAction.Result;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.HostPort;

@@ -102,7 +102,7 @@ public final class Observer {
             lease,
             situation,
             Preflight.NONE,
-            Optional.of(around.rejoining()),
+            Optional.of(around.rejoinAction()),
             journal,
             process.time());
   }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.supervise.Rejoining;
+import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Region;
 import org.failoverdashboard.simulation.net.HostNetwork;
@@ -30,7 +30,7 @@ public record Surroundings(
     List<Region> regions,
     RecordsServer control,
     Statements statements,
-    Rejoining rejoining,
+    RejoinAction rejoinAction,
     Effects effects,
     Consumer<DomainEvent> events,
     BooleanSupplier ordering,

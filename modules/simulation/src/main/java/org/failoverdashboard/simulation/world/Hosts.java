@@ -2,13 +2,13 @@ package org.failoverdashboard.simulation.world;
 
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.supervise.Rejoining;
+import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /** What runs on the hosts of the servers to make an old primary a standby: a new base backup. */
-final class Hosts implements Rejoining {
+final class Hosts implements RejoinAction {
   private static final Duration TAKES = Duration.ofSeconds(2);
 
   private final World world;

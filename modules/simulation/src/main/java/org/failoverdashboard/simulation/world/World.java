@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.supervise.Ordered;
-import org.failoverdashboard.core.supervise.Rejoining;
+import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.DomainEvent;
@@ -109,7 +109,7 @@ public final class World implements Happenings, Books, Effects, AutoCloseable {
   }
 
   private Surroundings surroundings() {
-    Rejoining hosts = new Hosts(this);
+    RejoinAction hosts = new Hosts(this);
     return new Surroundings(
         network,
         servers,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Regions that are emptied by one order, and brought home by another. A region that is being
  * emptied is closed: nothing is promoted into it until it is brought home.
  */
-public interface Moving {
+public interface MoveService {
   /**
    * As it was sent.
    *

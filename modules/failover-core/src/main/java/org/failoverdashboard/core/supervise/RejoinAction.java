@@ -6,7 +6,7 @@ import org.failoverdashboard.regions.api.Node;
 
 /** Makes an old primary a standby again, on its host. */
 @FunctionalInterface
-public interface Rejoining {
+public interface RejoinAction {
   /**
    * What came of it.
    *

@@ -19,7 +19,7 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.junit.jupiter.api.Test;
 
 /** A switchover takes the writers from a primary, or touches none. */
-final class QuiescingIT extends OldPrimary {
+final class QuiescenceIT extends OldPrimary {
   @Test
   void noWriterIsTouchedWhereTheQuiescingWouldNotHoldAll() throws Exception {
     String before = ask(old, WRITTEN);

@@ -6,7 +6,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.regions.api.ClusterId;
 
 /** Whether the program could act now, as it was tried without effect lately. */
-public interface Readying {
+public interface ReadinessService {
   /** Answered from memory; empty until the cluster's servers were asked for the first time. */
   Optional<Readiness> of(ClusterId cluster);
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Whoever waits for nobody is held by being read-only alone, which any session may turn off: where
  * there are such, the primary is watched for a moment.
  */
-final class Quiescing {
+final class Quiescence {
   private static final Duration POLL = Duration.ofMillis(2);
   private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
@@ -175,7 +175,7 @@ final class Quiescing {
   private final Together together;
   private volatile @Nullable Quiet quiet;
 
-  Quiescing(NodeSql sql, Together together, Time time) {
+  Quiescence(NodeSql sql, Together together, Time time) {
     this.sql = sql;
     this.together = together;
     this.time = time;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Orders of people. Any observer takes one and records it in the control database; the one that
  * leads carries it out within a bounded time, or it expires.
  */
-public interface Ordering {
+public interface OrderService {
   /**
    * As it was sent.
    *

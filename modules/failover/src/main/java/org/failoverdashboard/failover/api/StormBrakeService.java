@@ -4,7 +4,7 @@ import org.failoverdashboard.regions.api.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** The storm brake, for people to look at and to take off. */
-public interface StormBraking {
+public interface StormBrakeService {
   /** As of this observer's last look over the fleet. Answered from memory. */
   BrakeState state();
 
