@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.Actor;
 import org.junit.jupiter.api.Tag;

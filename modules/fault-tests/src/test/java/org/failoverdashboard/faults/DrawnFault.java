@@ -9,7 +9,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.jspecify.annotations.Nullable;
 
 /**

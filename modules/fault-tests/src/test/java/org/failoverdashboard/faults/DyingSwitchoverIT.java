@@ -1,7 +1,7 @@
 package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.lab.LinkFault.SILENT;
+import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 
 import java.nio.file.Path;
 import java.sql.SQLException;

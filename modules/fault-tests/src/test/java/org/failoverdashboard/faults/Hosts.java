@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabControl;
 import org.failoverdashboard.lab.RejoinScript;
+import org.failoverdashboard.lab.control.LabControl;
 import org.failoverdashboard.regions.api.Time;
 
 /**

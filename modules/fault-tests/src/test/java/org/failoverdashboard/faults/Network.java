@@ -3,10 +3,10 @@ package org.failoverdashboard.faults;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.failoverdashboard.lab.FaultProxy;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.HostPort;
 import org.failoverdashboard.regions.api.Time;
 

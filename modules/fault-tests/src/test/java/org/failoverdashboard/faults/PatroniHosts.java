@@ -26,8 +26,8 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.embedded.Signal;
-import org.failoverdashboard.lab.FaultProxy;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.HostPort;
 import org.failoverdashboard.regions.api.SystemTime;
 

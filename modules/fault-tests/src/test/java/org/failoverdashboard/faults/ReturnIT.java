@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.failoverdashboard.lab.writers.WriterSession;
 import org.failoverdashboard.regions.api.Credentials;
 import org.failoverdashboard.regions.api.Time;
 import org.postgresql.PGConnection;

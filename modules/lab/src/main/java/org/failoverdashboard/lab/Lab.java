@@ -3,6 +3,7 @@ package org.failoverdashboard.lab;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.Time;
 
 /** All that one lab process runs: clusters, and their writers. */

@@ -23,6 +23,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
+import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.Credentials;
 import org.failoverdashboard.regions.api.Time;
 
@@ -154,7 +155,7 @@ public final class LabCluster implements AutoCloseable {
     }
   }
 
-  boolean await(BooleanSupplier condition) {
+  public boolean await(BooleanSupplier condition) {
     long limit = time.nanoTime() + STREAMING_LIMIT.toNanos();
     while (!condition.getAsBoolean()) {
       if (time.nanoTime() - limit > 0) {

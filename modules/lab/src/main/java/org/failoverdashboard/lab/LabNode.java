@@ -7,6 +7,7 @@ import java.sql.Statement;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.HostPort;
 import org.jspecify.annotations.Nullable;
 

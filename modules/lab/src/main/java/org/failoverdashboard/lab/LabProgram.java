@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.control.ControlFile;
+import org.failoverdashboard.lab.control.LabControl;
 import org.failoverdashboard.regions.api.InventoryForm;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;

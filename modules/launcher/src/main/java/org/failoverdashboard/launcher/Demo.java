@@ -12,7 +12,7 @@ import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabProgram;
-import org.failoverdashboard.lab.Latency;
+import org.failoverdashboard.lab.network.Latency;
 
 /** {@code ./failover demo}: two clusters over six regions, and the program that watches them. */
 final class Demo {

@@ -1,10 +1,10 @@
 package org.failoverdashboard.launcher;
 
 import java.util.Objects;
-import org.failoverdashboard.lab.LabClient;
 import org.failoverdashboard.lab.LabStatus;
 import org.failoverdashboard.lab.LabStatus.ClusterStatus;
 import org.failoverdashboard.lab.LabStatus.NodeStatus;
+import org.failoverdashboard.lab.control.LabClient;
 
 /** {@code ./failover demo status}: the nodes, their roles and process ids. */
 final class DemoStatus {

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.failoverdashboard.lab.LabClient;
+import org.failoverdashboard.lab.control.LabClient;
 
 /** {@code ./failover lab}: does something to a node of the running demo. */
 final class LabCommand {

@@ -15,7 +15,7 @@ import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.lab.FaultProxy;
+import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.HostPort;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LabWriter;
+import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -2,7 +2,7 @@ package org.failoverdashboard.bench.failover;
 
 import java.util.List;
 import java.util.OptionalLong;
-import org.failoverdashboard.lab.AcknowledgedCommit;
+import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 
 /**
  * Whether two nodes ever accepted writes at once: commits that the old primary acknowledged after

@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.launcher.LauncherException;
 
 /** What befalls the primary in a benchmark of failovers. */

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.lab.Gap;
-import org.failoverdashboard.lab.LabWriter;
+import org.failoverdashboard.lab.writers.Gap;
+import org.failoverdashboard.lab.writers.LabWriter;
 
 /**
  * What {@code bench soak} saw; durations in ms.

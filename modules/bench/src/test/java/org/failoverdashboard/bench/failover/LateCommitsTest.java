@@ -3,7 +3,7 @@ package org.failoverdashboard.bench.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.lab.AcknowledgedCommit;
+import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.junit.jupiter.api.Test;
 
 final class LateCommitsTest {

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.monitoring.api.NodeView;

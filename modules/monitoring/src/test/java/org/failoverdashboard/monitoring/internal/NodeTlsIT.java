@@ -14,7 +14,7 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.regions.api.ServerTls;

@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.LabStatus;
 
 /** Talks to the lab of another process through {@link LabControl}. */
 public final class LabClient {

@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 

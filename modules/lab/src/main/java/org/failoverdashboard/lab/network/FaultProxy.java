@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
+import org.failoverdashboard.lab.network.Links.Jitter;
 import org.failoverdashboard.regions.api.HostPort;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
@@ -136,13 +137,13 @@ public final class FaultProxy implements AutoCloseable {
    *
    * @param peer whose link; null for every link
    */
-  void add(String id, @Nullable String peer, LinkFault fault) {
+  public void add(String id, @Nullable String peer, LinkFault fault) {
     links.add(id, peer, fault);
     resetCut();
   }
 
   /** Ends all that was added under the id; nothing happens when there is nothing. */
-  void remove(String id) {
+  public void remove(String id) {
     links.remove(id);
   }
 

@@ -1,6 +1,8 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import java.time.Duration;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.network.LinkFault;
 
 /** What the lab simulates, by the word of the program's simulations. */
 enum LabFault {

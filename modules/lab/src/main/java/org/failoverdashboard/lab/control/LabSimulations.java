@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,6 +6,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.lab.Lab;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.control.LabCommands.Parameters;
+import org.failoverdashboard.lab.network.FaultProxy;
+import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.failoverdashboard.regions.api.Time;
 
 /** One connection through a proxy: two pumps, one for each direction. */

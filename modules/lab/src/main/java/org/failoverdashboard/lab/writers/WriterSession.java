@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.writers;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.Credentials;
 import org.failoverdashboard.regions.api.HostPort;
 
 /** A writer's connection to one node, through the proxy for clients. */
-final class WriterSession implements AutoCloseable {
+public final class WriterSession implements AutoCloseable {
   private final Connection connection;
   private final PreparedStatement insert;
 
@@ -28,7 +28,7 @@ final class WriterSession implements AutoCloseable {
    *
    * @param patience after which an answer counts as none; at least a second is given to connect
    */
-  static WriterSession open(HostPort address, Credentials credentials, Duration patience)
+  public static WriterSession open(HostPort address, Credentials credentials, Duration patience)
       throws SQLException {
     String seconds = Long.toString(Math.max(1, patience.toSeconds()));
     Properties properties = new Properties();
@@ -48,7 +48,7 @@ final class WriterSession implements AutoCloseable {
   }
 
   /** Whether the node takes writes now: it is no standby and not fenced. */
-  boolean isWritable() throws SQLException {
+  public boolean isWritable() throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("SHOW transaction_read_only")) {
       return row.next() && row.getString(1).equals("off");
@@ -61,7 +61,7 @@ final class WriterSession implements AutoCloseable {
    * @throws SQLException also where the commit is acknowledged with a warning: its wait for a
    *     standby was cancelled, so the row may be lost with this node
    */
-  void commit(long id, Instant at) throws SQLException {
+  public void commit(long id, Instant at) throws SQLException {
     insert.clearWarnings();
     insert.setLong(1, id);
     insert.setObject(2, at.atOffset(ZoneOffset.UTC));

@@ -1,9 +1,9 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.junit.jupiter.api.Test;
 
 class LinksTest {

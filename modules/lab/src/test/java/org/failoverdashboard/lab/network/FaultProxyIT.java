@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,10 +1,12 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.writers;
 
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.Time;
 
 /**

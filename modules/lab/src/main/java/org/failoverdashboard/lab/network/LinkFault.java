@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.time.Duration;
 
@@ -63,7 +63,7 @@ public record LinkFault(
   }
 
   /** By how much a byte that travels this way is late. */
-  Duration delay(Direction direction) {
+  public Duration delay(Direction direction) {
     return switch (direction) {
       case TO_SERVER -> delay;
       case FROM_SERVER -> delay.plus(delayFromServer);
@@ -85,7 +85,7 @@ public record LinkFault(
   }
 
   /** Which way bytes travel. */
-  enum Direction {
+  public enum Direction {
     TO_SERVER,
     FROM_SERVER
   }

@@ -1,11 +1,12 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import java.util.random.RandomGenerator;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,28 @@ final class Links {
       changed.signalAll();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** By how much single packets are late, on top of everything else; any thread may ask. */
+  static final class Jitter {
+    static final Jitter NONE = new Jitter(Duration.ZERO, () -> 0);
+
+    private final Duration most;
+    private final RandomGenerator random;
+
+    Jitter(Duration most, RandomGenerator random) {
+      this.most = most;
+      this.random = random;
+    }
+
+    boolean isNone() {
+      return most.isZero();
+    }
+
+    /** From nothing to the most, all alike. */
+    synchronized Duration next() {
+      return isNone() ? Duration.ZERO : Duration.ofNanos(random.nextLong(most.toNanos() + 1));
     }
   }
 }

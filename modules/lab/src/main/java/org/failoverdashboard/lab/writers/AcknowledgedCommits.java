@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.writers;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.lab.LabNode;
 
 /** The rows that were acknowledged to one client, in the order in which it learnt of it. */
 final class AcknowledgedCommits {

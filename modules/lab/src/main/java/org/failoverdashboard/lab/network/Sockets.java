@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.io.IOException;
 import java.net.Socket;

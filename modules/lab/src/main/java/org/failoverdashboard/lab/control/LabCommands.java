@@ -1,9 +1,14 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.lab.Lab;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.network.LinkFault;
 
 /** What the lab can be told to do. Every command answers with a sentence. */
 final class LabCommands {
@@ -153,5 +158,31 @@ final class LabCommands {
       throw new LabException(node.name() + " does not run.");
     }
     return node;
+  }
+
+  /** The parameters of a command to the lab. */
+  record Parameters(Map<String, String> given) {
+    Optional<String> optional(String name) {
+      return Optional.ofNullable(given.get(name)).filter(value -> !value.isBlank());
+    }
+
+    String required(String name) {
+      return optional(name)
+          .orElseThrow(() -> new LabException("Parameter " + name + " is missing."));
+    }
+
+    long positive(String name) {
+      String value = required(name);
+      try {
+        long number = Long.parseLong(value);
+        if (number > 0) {
+          return number;
+        }
+      } catch (NumberFormatException e) {
+        // told below
+      }
+      throw new LabException(
+          "Parameter " + name + " must be a positive number, not " + value + ".");
+    }
   }
 }

@@ -1,7 +1,9 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.network;
 
 import java.time.Duration;
 import java.util.Map;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
 
 /**
  * How long a packet travels between two regions. The numbers are medians of round trips between

@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpExchange;
@@ -16,6 +16,10 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.lab.Lab;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.LabSecrets;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +108,7 @@ public final class LabControl implements AutoCloseable {
     String name = exchange.getRequestURI().getPath().substring(1);
     try {
       if (name.equals("status")) {
-        return new Answer(200, LabStatus.of(lab));
+        return new Answer(200, lab.status());
       }
       if (name.equals("addresses")) {
         return new Answer(200, addresses());

@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -7,15 +7,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Properties;
+import org.failoverdashboard.lab.LabException;
 
 /**
  * How whoever may read the lab's directory talks to the lab: {@code lab-control.properties} with
  * {@code port} and {@code token}, readable by its owner alone.
  */
-record ControlFile(int port, String token) {
+public record ControlFile(int port, String token) {
   private static final String NAME = "lab-control.properties";
 
-  static Path in(Path directory) {
+  public static Path in(Path directory) {
     return directory.toAbsolutePath().resolve(NAME);
   }
 

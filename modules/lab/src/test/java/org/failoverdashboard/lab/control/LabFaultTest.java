@@ -1,10 +1,12 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
-import org.failoverdashboard.lab.LinkFault.Direction;
+import org.failoverdashboard.lab.LabException;
+import org.failoverdashboard.lab.network.LinkFault;
+import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.junit.jupiter.api.Test;
 
 class LabFaultTest {

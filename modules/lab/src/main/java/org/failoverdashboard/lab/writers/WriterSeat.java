@@ -1,4 +1,4 @@
-package org.failoverdashboard.lab;
+package org.failoverdashboard.lab.writers;
 
 import java.sql.SQLException;
 import java.time.Duration;

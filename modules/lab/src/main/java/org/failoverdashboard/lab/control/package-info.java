@@ -1,0 +1,2 @@
+/** How other processes command a running lab, over HTTP on the loopback address. */
+package org.failoverdashboard.lab.control;
