@@ -17,7 +17,7 @@ spec:
       port: 443
       targetPort: https
       appProtocol: https
-    # HAProxy's agent checks (docs/operating.md, Load balancers).
+    # HAProxy's agent checks (docs/load-balancers.md).
     - name: agent
       port: 9480
       targetPort: agent

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Some of the clusters that {@code ./failover bench servers} makes; docs/testing.md has more. */
+/** Some of the clusters that {@code ./failover bench servers} makes (docs/fault-tests.md). */
 @Tag("slow")
 class DrawnClustersIT {
   private static final int VERSION = 18;

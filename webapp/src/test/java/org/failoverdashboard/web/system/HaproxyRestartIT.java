@@ -159,7 +159,7 @@ final class HaproxyRestartIT {
         print while <$to>;
         """);
     assertThat(socat.toFile().setExecutable(true)).isTrue();
-    String line = block("operating.md", "* * * * * root ").strip();
+    String line = block("load-balancers.md", "* * * * * root ").strip();
     Process saved = shell(here(line.substring("* * * * * root ".length()))).start();
     String said = new String(saved.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(saved.waitFor()).as(said).isZero();
@@ -182,7 +182,7 @@ final class HaproxyRestartIT {
     Path configuration = directory.resolve("haproxy.cfg");
     Files.writeString(
         configuration,
-        here(block("operating.md", "global\n")).replace("defaults\n", "defaults" + usual)
+        here(block("load-balancers.md", "global\n")).replace("defaults\n", "defaults" + usual)
             + section
             + "\n");
     return configuration;
