@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.failoverdashboard.embedded.ControlServer;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainEnds;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
@@ -136,7 +136,7 @@ final class VerifyHistory {
 
   private static ChainReport walk(ControlServer control, @Nullable Long until) {
     try {
-      return HistoryTools.verify(control.dataSource(), until);
+      return StandaloneHistory.verify(control.dataSource(), until);
     } catch (SQLException e) {
       throw unreadable(e);
     }
@@ -145,10 +145,10 @@ final class VerifyHistory {
   /** What a failover changed is told a moment later, so a difference counts when it lasts. */
   private static InventoryProof proof(ControlServer control, Environment environment) {
     try {
-      InventoryProof proof = HistoryTools.proveInventory(control.dataSource());
+      InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
       for (int again = 0; again < LOOKS && !proof.holds(); again++) {
         environment.pause(BETWEEN_LOOKS);
-        proof = HistoryTools.proveInventory(control.dataSource());
+        proof = StandaloneHistory.proveInventory(control.dataSource());
       }
       return proof;
     } catch (SQLException e) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.Watching;
@@ -164,11 +164,11 @@ class ContainerIT {
 
     int done = new RandomEdits(editor, seed).make(EDITS);
 
-    InventoryProof proof = HistoryTools.proveInventory(unshared);
+    InventoryProof proof = StandaloneHistory.proveInventory(unshared);
     assertThat(proof.told()).as("-Dhistory.seed=" + seed).isEqualTo(proof.stored());
     assertThat(done).as("edits that were done, of seed " + seed).isGreaterThan(EDITS / 4);
     editor.edit(clear, WRITE, SOMEBODY);
-    assertThat(HistoryTools.proveInventory(unshared).told()).isEqualTo("{}");
+    assertThat(StandaloneHistory.proveInventory(unshared).told()).isEqualTo("{}");
     patience()
         .await("nothing to watch", () -> watching.all().isEmpty() && live.clusters().isEmpty());
   }

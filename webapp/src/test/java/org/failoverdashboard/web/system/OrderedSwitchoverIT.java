@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.embedded.PostgresServer;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.Gap;
@@ -114,7 +114,7 @@ final class OrderedSwitchoverIT {
     control.setUrl(server.jdbcUrl("failover"));
     control.setUser(server.settings().superuser());
     control.setPassword(server.settings().password());
-    return present(HistoryTools.proveInventory(control).holds());
+    return present(StandaloneHistory.proveInventory(control).holds());
   }
 
   private void assertIncident(JsonNode operation, LabNode from, LabNode to)

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.HistoryTools;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
@@ -90,7 +89,7 @@ final class HistoryTrial {
         .step("Filling in " + days + " days of minutes and hours", () -> fill.sums(days));
     List<HistoryResult.Reading> readings = readings(days);
     long began = environment.time().nanoTime();
-    ChainReport chain = HistoryTools.verify(control, null);
+    ChainReport chain = StandaloneHistory.verify(control, null);
     double verifyMs = ms(began);
     if (!chain.holds()) {
       throw new LauncherException("The benchmark broke its own chain: " + chain.first());

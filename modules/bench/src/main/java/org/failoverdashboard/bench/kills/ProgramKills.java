@@ -21,7 +21,6 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.history.api.HistoryTools;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
@@ -192,7 +191,7 @@ public final class ProgramKills {
           counted.stored(),
           counted.missing(),
           counted.twice(),
-          HistoryTools.verify(source, null).holds());
+          StandaloneHistory.verify(source, null).holds());
     }
   }
 

@@ -25,7 +25,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.flywaydb.core.Flyway;
@@ -197,7 +197,7 @@ public final class RecorderKills {
         stored++;
       }
     }
-    boolean holds = HistoryTools.verify(source(), null).holds();
+    boolean holds = StandaloneHistory.verify(source(), null).holds();
     return new KillsResult(
         seed, programKills, databaseKills, answered.size(), 0, stored, left.size(), twice, holds);
   }

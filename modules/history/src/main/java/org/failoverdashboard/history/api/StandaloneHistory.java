@@ -8,23 +8,28 @@ import org.failoverdashboard.history.api.audit.Audit;
 import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.incidents.IncidentReports;
+import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.history.domain.EventContent;
 import org.failoverdashboard.history.domain.Levels;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
 import org.failoverdashboard.history.internal.charts.ChartReader;
+import org.failoverdashboard.history.internal.events.ChainWalk;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.incidents.StoredReports;
+import org.failoverdashboard.history.internal.past.InventoryReplay;
 import org.failoverdashboard.history.internal.samples.RollUp;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.Time;
+import org.jspecify.annotations.Nullable;
 
-/** The store without the program around it: for restore and benchmarks. */
+/** The store without the program around it: for commands of {@code ./failover} and benchmarks. */
 public final class StandaloneHistory {
   private final EventAppender appender;
   private final EventReader reader;
@@ -44,6 +49,29 @@ public final class StandaloneHistory {
     this.charts = new ChartReader(control, observer, Levels.DEFAULT, time);
     this.audit = new StoredAudit(control);
     this.time = time;
+  }
+
+  /**
+   * Walks every stream from its first event to the last that was there when it began, holding one
+   * page of events at a time.
+   *
+   * @param until only events up to this position; null for all
+   * @throws SQLException when the database does not answer or holds no event store
+   */
+  public static ChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
+    return new ChainWalk(control).walk(until);
+  }
+
+  /**
+   * Replays every event that tells of the inventory, and compares what comes out with its tables.
+   *
+   * <p>A term and its primary are told some milliseconds after they are stored: while a cluster
+   * fails over they can differ.
+   *
+   * @throws SQLException when the database does not answer or holds no event store
+   */
+  public static InventoryProof proveInventory(DataSource control) throws SQLException {
+    return new InventoryReplay(control).compare();
   }
 
   /** Appends a batch as the one writer of an observer does. */

@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.domain;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -53,6 +55,28 @@ public record EventContent(
     Map<String, Object> now =
         EventSchemas.KNOWN.upcast(type, schemaVersion, PayloadJson.read(payload));
     return new DomainEvent(id, stream, type, at, actor, incident, reason, now).in(correlation);
+  }
+
+  /** As one line of JSON, for a place that is not the store. */
+  public byte[] toJson() {
+    try {
+      return PayloadJson.PLAIN.writeValueAsBytes(this);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("An event that cannot be written", e);
+    }
+  }
+
+  /**
+   * Reads what {@link #toJson} wrote.
+   *
+   * @throws IllegalArgumentException when it is no event
+   */
+  public static EventContent fromJson(byte[] json) {
+    try {
+      return PayloadJson.PLAIN.readValue(json, EventContent.class);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("This is no event: " + e.getMessage(), e);
+    }
   }
 
   /** PostgreSQL's text cannot hold U+0000; a server's message that carries one is still kept. */

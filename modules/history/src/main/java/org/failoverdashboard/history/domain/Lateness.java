@@ -6,7 +6,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.history.api.charts.Chart.Point;
-import org.failoverdashboard.history.api.charts.Late;
+import org.failoverdashboard.history.api.charts.Charts.Late;
 
 /**
  * Since when a node replays too late: since the last minute in which it never did. One that is late

@@ -58,7 +58,7 @@ public final class PastRegions {
         degrees(before.get("latitude"), region.latitude()),
         degrees(before.get("longitude"), region.longitude()),
         before.get("failure_domain") instanceof String domain ? domain : region.failureDomain(),
-        before.containsKey("tags") ? Tags.read(before.get("tags")) : region.tags(),
+        before.containsKey("tags") ? ViewEvents.tags(before.get("tags")) : region.tags(),
         region.version());
   }
 

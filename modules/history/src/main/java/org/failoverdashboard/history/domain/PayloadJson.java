@@ -19,7 +19,7 @@ final class PayloadJson {
   /** What PostgreSQL's jsonb makes of U+0000: it refuses it. */
   private static final String NUL = "\\u0000";
 
-  private static final ObjectMapper PLAIN =
+  static final ObjectMapper PLAIN =
       JsonMapper.builder()
           .addModule(new JavaTimeModule())
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)

@@ -108,7 +108,7 @@ public final class ViewEvents {
         constant(Diagnosis.Kind.values(), payload.get("diagnosis"), Diagnosis.Kind.UNKNOWN),
         text(payload, "evidence"),
         Boolean.TRUE.equals(payload.get("paused")),
-        Tags.read(payload.get("tags")),
+        tags(payload.get("tags")),
         moment(payload, event.at()),
         payload.get("nodes") instanceof List<?> nodes
             ? nodes.stream()
@@ -148,5 +148,10 @@ public final class ViewEvents {
       }
     }
     return otherwise;
+  }
+
+  /** Tags as the payloads of events hold them; none where it is no list. */
+  static List<String> tags(@Nullable Object value) {
+    return value instanceof List<?> tags ? tags.stream().map(String::valueOf).toList() : List.of();
   }
 }

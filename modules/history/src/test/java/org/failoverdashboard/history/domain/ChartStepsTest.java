@@ -8,6 +8,7 @@ import java.time.Instant;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.history.domain.ChartSteps.BandSum;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

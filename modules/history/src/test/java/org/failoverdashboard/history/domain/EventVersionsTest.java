@@ -134,7 +134,7 @@ class EventVersionsTest {
     return Stream.concat(
             samples.stream().map(StoredEvent::content),
             lines("/event-samples-v1.jsonl").stream()
-                .map(line -> EventContentJson.read(line.getBytes(StandardCharsets.UTF_8))))
+                .map(line -> EventContent.fromJson(line.getBytes(StandardCharsets.UTF_8))))
         .toList();
   }
 
@@ -164,7 +164,7 @@ class EventVersionsTest {
             new StoredEvent(
                 samples.size() + 1L,
                 sample.path("version").asLong(),
-                EventContentJson.read(content),
+                EventContent.fromJson(content),
                 sample.path("hash").asText()));
       }
       return samples;

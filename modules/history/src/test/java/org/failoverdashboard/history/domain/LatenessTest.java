@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.charts.Chart.Point;
-import org.failoverdashboard.history.api.charts.Late;
+import org.failoverdashboard.history.api.charts.Charts.Late;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

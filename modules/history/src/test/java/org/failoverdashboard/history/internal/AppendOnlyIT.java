@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.domain.EventContent;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.flywaydb.core.Flyway;
@@ -124,7 +124,7 @@ class AppendOnlyIT extends StoredHistory {
   }
 
   private void assertUntouched() throws SQLException {
-    assertThat(HistoryTools.verify(control.dataSource(), null))
+    assertThat(StandaloneHistory.verify(control.dataSource(), null))
         .satisfies(report -> assertThat(report.holds()).isTrue())
         .satisfies(report -> assertThat(report.events()).isEqualTo(3));
   }

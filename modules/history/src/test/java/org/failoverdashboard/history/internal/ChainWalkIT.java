@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.failoverdashboard.history.TestEvents;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainEnds;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
@@ -34,7 +34,7 @@ class ChainWalkIT extends StoredHistory {
     assertThat(before.streams()).isEqualTo(2);
 
     append("system", 3);
-    assertThat(HistoryTools.verify(control.dataSource(), before.ends().position()).ends())
+    assertThat(StandaloneHistory.verify(control.dataSource(), before.ends().position()).ends())
         .isEqualTo(before.ends());
     assertThat(walk().ends()).isNotEqualTo(before.ends());
   }
@@ -80,7 +80,7 @@ class ChainWalkIT extends StoredHistory {
     control.tamper("delete from event where stream = 'cluster:orders' and version > 2200");
 
     assertThat(walk().holds()).isTrue();
-    assertThat(HistoryTools.verify(control.dataSource(), kept.position()).ends())
+    assertThat(StandaloneHistory.verify(control.dataSource(), kept.position()).ends())
         .isNotEqualTo(kept);
   }
 
@@ -94,7 +94,7 @@ class ChainWalkIT extends StoredHistory {
   }
 
   private ChainReport walk() throws SQLException {
-    return HistoryTools.verify(control.dataSource(), null);
+    return StandaloneHistory.verify(control.dataSource(), null);
   }
 
   private void append(String stream, int count) throws SQLException {

@@ -15,7 +15,6 @@ import java.util.UUID;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.domain.EventContent;
-import org.failoverdashboard.history.domain.EventContentJson;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 import org.failoverdashboard.history.internal.samples.SampleCodec;
 import org.failoverdashboard.regions.api.NodeId;
@@ -117,7 +116,7 @@ class DiskJournalTest {
     TestEvents events = new TestEvents();
     EventContent event = EventContent.of(events.numbered(7));
 
-    assertThat(EventContentJson.read(EventContentJson.write(event))).isEqualTo(event);
+    assertThat(EventContent.fromJson(event.toJson())).isEqualTo(event);
   }
 
   @Test

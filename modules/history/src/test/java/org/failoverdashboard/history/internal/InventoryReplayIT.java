@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.history.api.past.InventoryProof.Difference;
 import org.failoverdashboard.history.internal.events.EventAppender;
@@ -72,7 +72,7 @@ class InventoryReplayIT extends StoredHistory {
 
   @Test
   void whatEventsSayIsWhatTheTablesHoldByteForByte() throws SQLException {
-    InventoryProof proof = HistoryTools.proveInventory(control.dataSource());
+    InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
 
     assertThat(proof.told()).isEqualTo(proof.stored()).contains("\"primary\":\"node-2\"");
     assertThat(proof.holds()).isTrue();
@@ -81,18 +81,18 @@ class InventoryReplayIT extends StoredHistory {
   @Test
   void itIsStillSoWhenRetentionLetGoOfTheEventsThatMadeIt() throws SQLException {
     EventRetention retention = new EventRetention(control.dataSource(), "here", ids, TIME);
-    String before = HistoryTools.proveInventory(control.dataSource()).told();
+    String before = StandaloneHistory.proveInventory(control.dataSource()).told();
 
     for (int days : List.of(731, 450, 350, 200)) {
       HistoryDatabase.execute(control.owner(), "update event_keeping set days = " + days);
       assertThat(retention.retire()).as("%s days", days).isPositive();
 
-      InventoryProof proof = HistoryTools.proveInventory(control.dataSource());
+      InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
       assertThat(proof.told()).as("%s days", days).isEqualTo(before).isEqualTo(proof.stored());
     }
     assertThat(new EventReader(control.dataSource()).ofStream(ORDERS, 0, Long.MAX_VALUE, 9))
         .isEmpty();
-    assertThat(HistoryTools.verify(control.dataSource(), null).holds()).isTrue();
+    assertThat(StandaloneHistory.verify(control.dataSource(), null).holds()).isTrue();
   }
 
   @Test
@@ -101,14 +101,14 @@ class InventoryReplayIT extends StoredHistory {
     tell(790, "region:old", "inventory.region_deleted", created("old", Map.of()));
     new EventRetention(control.dataSource(), "here", ids, TIME).retire();
 
-    assertThat(HistoryTools.proveInventory(control.dataSource()).holds()).isTrue();
+    assertThat(StandaloneHistory.proveInventory(control.dataSource()).holds()).isTrue();
   }
 
   @Test
   void whoeverChangesATablePastTheProgramIsFoundOut() throws SQLException {
     control.execute("update node set promotion = 'NEVER' where name = 'node-2'");
 
-    assertThat(HistoryTools.proveInventory(control.dataSource()).first())
+    assertThat(StandaloneHistory.proveInventory(control.dataSource()).first())
         .isEqualTo(
             new Difference("cluster:orders/nodes/node-2/promotion", "\"allowed\"", "\"never\""));
   }

@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestViews;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
 import org.failoverdashboard.history.api.incidents.Incident;
@@ -449,7 +449,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private ChainReport verify(@Nullable Long until) throws SQLException {
-    return HistoryTools.verify(control.dataSource(), until);
+    return StandaloneHistory.verify(control.dataSource(), until);
   }
 
   private Map<UUID, String> told(TestObserver observer) throws JsonProcessingException {

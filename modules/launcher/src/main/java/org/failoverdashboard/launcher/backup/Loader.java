@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.launcher.LauncherException;
 import org.flywaydb.core.Flyway;
@@ -138,7 +138,7 @@ final class Loader {
   }
 
   private void verifyChain() throws SQLException {
-    ChainReport found = HistoryTools.verify(target, null);
+    ChainReport found = StandaloneHistory.verify(target, null);
     if (found.holds() != manifest.chainHolds()
         || !found.ends().toString().equals(manifest.ends())) {
       throw new LauncherException(

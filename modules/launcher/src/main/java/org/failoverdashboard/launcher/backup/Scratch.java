@@ -11,7 +11,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.StateDirectory;
@@ -53,7 +53,7 @@ final class Scratch {
   /** As it is after a restore: brought up to date. */
   static InventoryProof proof(DataSource restored) throws SQLException {
     Flyway.configure().dataSource(restored).load().migrate();
-    return HistoryTools.proveInventory(restored);
+    return StandaloneHistory.proveInventory(restored);
   }
 
   private static DataSource source(PostgresServer server) {

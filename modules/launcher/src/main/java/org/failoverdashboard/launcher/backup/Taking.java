@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.api.HistoryTools;
+import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 
 /** Writes a control database into a file, all of it as of one moment, while it is in use. */
@@ -36,7 +36,7 @@ final class Taking {
       }
       // What is appended meanwhile has greater positions.
       ChainReport chain =
-          HistoryTools.verify(
+          StandaloneHistory.verify(
               control,
               Long.valueOf(text(connection, "select coalesce(max(position), 0) from event")));
       Manifest manifest =

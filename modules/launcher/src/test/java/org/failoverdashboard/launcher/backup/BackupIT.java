@@ -31,7 +31,6 @@ import javax.sql.DataSource;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.history.api.HistoryTools;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
@@ -168,7 +167,7 @@ class BackupIT {
         .extracting(Manifest.Table::name)
         .contains("event", "sample", "node");
     assertThat(manifest.events()).isEqualTo(100);
-    assertThat(HistoryTools.verify(restored, null).ends()).hasToString(manifest.ends());
+    assertThat(StandaloneHistory.verify(restored, null).ends()).hasToString(manifest.ends());
     assertThat(rows(restored, "sample")).hasSize(50);
   }
 
@@ -195,7 +194,7 @@ class BackupIT {
             "failover.abandoned",
             "cluster.paused",
             "system.restored");
-    assertThat(HistoryTools.verify(restored, null).holds()).isTrue();
+    assertThat(StandaloneHistory.verify(restored, null).holds()).isTrue();
   }
 
   /** The hour may have come before the restore, and nobody has checked its primary then. */
@@ -335,7 +334,7 @@ class BackupIT {
     Flyway.configure().dataSource(restored).load().migrate();
     pausing.tell(restored);
 
-    assertThat(HistoryTools.verify(restored, null).holds()).isTrue();
+    assertThat(StandaloneHistory.verify(restored, null).holds()).isTrue();
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
     assertThat(texts(restored, "select type from event order by position offset " + of.events()))
         .containsExactly("system.restored");
@@ -356,7 +355,7 @@ class BackupIT {
     pausing.tell(restored);
 
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("orders");
-    assertThat(HistoryTools.verify(restored, null).holds()).isTrue();
+    assertThat(StandaloneHistory.verify(restored, null).holds()).isTrue();
   }
 
   private static Pausing pausing(Manifest manifest) {

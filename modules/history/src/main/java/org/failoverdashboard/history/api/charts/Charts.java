@@ -54,4 +54,12 @@ public interface Charts {
    * @throws HistoryUnavailableException when the control database does not answer
    */
   List<Mark> marks(String cluster, Instant from, Instant to);
+
+  /**
+   * A node that replays later than it may.
+   *
+   * @param since the beginning of the first minute in which it did
+   * @param atLeast whether nothing older is kept, so that it may have been late before
+   */
+  record Late(Instant since, boolean atLeast) {}
 }

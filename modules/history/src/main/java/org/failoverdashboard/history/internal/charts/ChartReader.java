@@ -19,7 +19,7 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.Charts;
-import org.failoverdashboard.history.api.charts.Late;
+import org.failoverdashboard.history.api.charts.Charts.Late;
 import org.failoverdashboard.history.api.charts.Mark;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.domain.ChartSteps;

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.history.domain.EventContent;
-import org.failoverdashboard.history.domain.EventContentJson;
 
 /** Events on disk: each append is forced there before it counts as kept. */
 public final class DiskEventJournal implements EventJournal, AutoCloseable {
@@ -37,7 +36,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
   @Override
   public boolean keep(List<EventContent> events) {
     try {
-      boolean kept = journal.append(events.stream().map(EventContentJson::write).toList());
+      boolean kept = journal.append(events.stream().map(EventContent::toJson).toList());
       tellWhenFull(kept);
       return kept;
     } catch (IOException e) {
@@ -98,7 +97,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // Written by the one thread that writes.
   private void read(byte[] record, List<EventContent> into) {
     try {
-      into.add(EventContentJson.read(record));
+      into.add(EventContent.fromJson(record));
     } catch (IllegalArgumentException e) {
       lost++;
       LOG.log(Level.ERROR, "An event in " + file + " cannot be read and is lost", e);

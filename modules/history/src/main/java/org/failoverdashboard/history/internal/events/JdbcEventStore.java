@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.Time;
 
 /**
- * Ends the incidents that nobody else will.
+ * Appends events in a caller's transaction, and ends the incidents that nobody else will.
  *
  * <p>Those of a cluster are closed as a part of its deletion, since nobody watches it any more.
  * What was told but not stored by then is closed later, as is what versions left open that closed

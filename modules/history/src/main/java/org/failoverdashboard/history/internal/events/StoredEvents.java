@@ -21,7 +21,7 @@ public final class StoredEvents implements EventLog {
   }
 
   /** A page of the store from a position on. */
-  private interface Reading {
+  private interface Page {
     List<StoredEvent> before(long position) throws SQLException;
   }
 
@@ -41,9 +41,9 @@ public final class StoredEvents implements EventLog {
     return read(before, position -> reader.following(correlation, streams, position, limit));
   }
 
-  private static List<RecordedEvent> read(@Nullable Long before, Reading reading) {
+  private static List<RecordedEvent> read(@Nullable Long before, Page page) {
     try {
-      return reading.before(before == null ? Long.MAX_VALUE : before).stream()
+      return page.before(before == null ? Long.MAX_VALUE : before).stream()
           .map(StoredEvent::recorded)
           .toList();
     } catch (SQLException e) {
