@@ -1,5 +1,8 @@
 package org.failoverdashboard.alerting.internal;
 
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -27,6 +30,7 @@ import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.RedisHealth;
@@ -40,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * Opens and closes alerts by what this observer sees, while it leads: others may see other things,
  * and one of them is enough.
  */
-final class AlertWatch {
+@ApplicationScoped
+class AlertWatch {
   private static final Logger LOG = System.getLogger(AlertWatch.class.getName());
 
   /** A failover may be over between two looks. */
@@ -48,21 +53,21 @@ final class AlertWatch {
 
   private static final int RECENT = 500;
 
-  private final LiveState live;
-  private final Watching watching;
-  private final ReadinessService readying;
-  private final Incidents incidents;
-  private final Charts charts;
-  private final Observers observers;
-  private final StormBrakeService braking;
-  private final Approvals approvals;
-  private final Appointments appointments;
-  private final MoveService moving;
-  private final RedisHealth sharing;
-  private final EventBacklog recording;
-  private final StoredAlerts alerts;
-  private final Channels channels;
-  private final Time time;
+  private LiveState live;
+  private Watching watching;
+  private ReadinessService readying;
+  private Incidents incidents;
+  private Charts charts;
+  private Observers observers;
+  private StormBrakeService braking;
+  private Approvals approvals;
+  private Appointments appointments;
+  private MoveService moving;
+  private RedisHealth sharing;
+  private EventBacklog recording;
+  private StoredAlerts alerts;
+  private Channels channels;
+  private Time time;
   private Map<NodeId, Usual> usual = Map.of();
   private @Nullable Instant usualOf;
 
@@ -71,6 +76,11 @@ final class AlertWatch {
 
   private final AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
 
+  /** For the container's proxy only. */
+  @SuppressWarnings("NullAway.Init")
+  protected AlertWatch() {}
+
+  @Inject
   AlertWatch(
       LiveState live,
       Watching watching,
@@ -105,7 +115,8 @@ final class AlertWatch {
   }
 
   /** Heard from whichever thread records events. */
-  void changed(Incident incident) {
+  void changed(@Observes IncidentChanged changed) {
+    Incident incident = changed.incident();
     Instant last = lostAt;
     if (incident.kind() == Incident.Kind.FAILOVER) {
       AlertTable.lostAt(incident)

@@ -50,10 +50,6 @@ class AlertingBeans {
   @Resource(lookup = AlertTimer.THREADS)
   private ManagedThreadFactory threads;
 
-  void changed(@Observes IncidentChanged changed, AlertWatch watch) {
-    watch.changed(changed.incident());
-  }
-
   @Produces
   @Singleton
   Transactions transactions(ControlDatabase database) {
@@ -99,12 +95,6 @@ class AlertingBeans {
     NoticeBodies bodies = new NoticeBodies(root.orElse("").replaceFirst("/+$", ""));
     SSLContext tls = Authorities.known(authorities.map(Path::of), "FAILOVER_ALERTS_CA_FILE");
     return new NoticeSender(bodies, json, tls, time);
-  }
-
-  @Produces
-  @Singleton
-  ChannelRows channelRows(ObjectMapper json, Sealing sealing) {
-    return new ChannelRows(json, sealing);
   }
 
   @Produces
@@ -174,39 +164,4 @@ class AlertingBeans {
         time);
   }
 
-  @Produces
-  @Singleton
-  AlertWatch watch(
-      LiveState live,
-      Watching watching,
-      ReadinessService readying,
-      Incidents incidents,
-      Charts charts,
-      Observers observers,
-      StormBrakeService braking,
-      Approvals approvals,
-      Appointments appointments,
-      MoveService moving,
-      RedisHealth sharing,
-      EventBacklog recording,
-      StoredAlerts alerts,
-      StoredChannels channels,
-      Time time) {
-    return new AlertWatch(
-        live,
-        watching,
-        readying,
-        incidents,
-        charts,
-        observers,
-        braking,
-        approvals,
-        appointments,
-        moving,
-        sharing,
-        recording,
-        alerts,
-        channels,
-        time);
-  }
 }

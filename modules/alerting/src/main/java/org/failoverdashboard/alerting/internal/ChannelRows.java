@@ -2,6 +2,8 @@ package org.failoverdashboard.alerting.internal;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -26,6 +28,7 @@ import org.failoverdashboard.regions.api.Sealing;
 import org.jspecify.annotations.Nullable;
 
 /** Channels, routes and silences as rows of the control database, and who was told of what. */
+@Dependent
 final class ChannelRows {
   private static final String CHANNELS =
       """
@@ -80,6 +83,7 @@ final class ChannelRows {
   private final ObjectMapper json;
   private final Sealing sealing;
 
+  @Inject
   ChannelRows(ObjectMapper json, Sealing sealing) {
     this.json = json;
     this.sealing = sealing;

@@ -3,8 +3,11 @@ package org.failoverdashboard.history.internal;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.TransactionPhase;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
+import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -63,16 +66,18 @@ import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleUpkeep;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
+import org.failoverdashboard.monitoring.api.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.CurrentRequest;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.EventStore;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.Time;
 
-/** Puts history together and offers it for injection. */
+/** Puts history together, offers it for injection, and hands it what happens. */
 @ApplicationScoped
 class HistoryBeans {
   @Resource(lookup = "jdbc/control", shareable = false)
@@ -83,6 +88,20 @@ class HistoryBeans {
 
   /** For whoever goes back in time, by any way. */
   private final ReadPermits lookingBack = new ReadPermits(2, Duration.ofSeconds(5));
+
+  /**
+   * What is fired in a transaction happened only once that is committed; outside of one it is taken
+   * at once, on the thread of whoever fired it.
+   */
+  void happened(
+      @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
+      EventRecorder recorder) {
+    recorder.record(CurrentRequest.mark(event));
+  }
+
+  void changed(@Observes ClusterViewChanged changed, ViewRecorder recorder) {
+    recorder.changed(changed.view());
+  }
 
   @Produces
   @Singleton
@@ -190,35 +209,19 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  SampleService samples(
-      LiveState live,
-      Watching watching,
-      ViewRecorder views,
-      SampleQueue queue,
-      Incidents incidents,
-      JdbcEventStore closing,
-      ReplicaSource replicaSource,
-      Levels levels,
-      @ConfigProperty(name = "failover.observer") String observer,
-      ControlDatabase database,
-      Ids ids,
-      Time time) {
-    return new SampleService(
-        live,
-        watching,
-        views,
-        queue,
-        new SampleUpkeep(control, incidents, levels, time),
-        closing,
-        new EventRetention(control, observer, ids, time),
-        replicaSource,
-        database,
-        time);
+  SampleUpkeep upkeep(Incidents incidents, Levels levels, Time time) {
+    return new SampleUpkeep(control, incidents, levels, time);
   }
 
   @Produces
   @Singleton
-  @Typed(Charts.class)
+  EventRetention retention(
+      @ConfigProperty(name = "failover.observer") String observer, Ids ids, Time time) {
+    return new EventRetention(control, observer, ids, time);
+  }
+
+  @Produces
+  @Singleton
   Charts charts(
       ReplicaSource replicaSource,
       @ConfigProperty(name = "failover.observer") String observer,
@@ -260,14 +263,12 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  @Typed(Redecisions.class)
-  Redecisions redeciding() {
+  Redecisions redecisions() {
     return new StoredRedecisions(new ViewReader(control), lookingBack);
   }
 
   @Produces
   @Singleton
-  @Typed(Past.class)
   Past past(
       EventReader reader,
       Charts charts,
@@ -288,21 +289,6 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  @Typed(EventLog.class)
-  EventLog events(EventReader reader, RecentHistory recent) {
-    return new StoredEvents(reader, recent);
-  }
-
-  @Produces
-  @Singleton
-  @Typed(Incidents.class)
-  Incidents incidents(EventReader reader, RecentHistory recent) {
-    return new StoredIncidents(reader, recent);
-  }
-
-  @Produces
-  @Singleton
-  @Typed(IncidentReports.class)
   IncidentReports incidentReports(
       ReplicaSource replicaSource,
       RecentHistory recent,
@@ -314,7 +300,6 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  @Typed(IncidentNotes.class)
   IncidentNotes notes(
       Incidents incidents,
       EventReader reader,
@@ -332,14 +317,12 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  @Typed(Audit.class)
   Audit audit(ReplicaSource replicaSource) {
     return new StoredAudit(replicaSource);
   }
 
   @Produces
   @Singleton
-  @Typed(Reliabilities.class)
   Reliabilities reliabilities(
       ReplicaSource replicaSource, RecentHistory recent, Inventory inventory, Time time) {
     return new StoredReliabilities(new EventReader(replicaSource), recent, inventory, time);

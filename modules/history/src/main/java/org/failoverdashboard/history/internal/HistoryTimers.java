@@ -13,7 +13,21 @@ import jakarta.ejb.TimerService;
 import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.inject.Inject;
-import org.failoverdashboard.history.internal.SampleService.Duty;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.failoverdashboard.history.domain.Sampler;
+import org.failoverdashboard.history.internal.charts.ReplicaSource;
+import org.failoverdashboard.history.internal.events.JdbcEventStore;
+import org.failoverdashboard.history.internal.past.ViewRecorder;
+import org.failoverdashboard.history.internal.retention.EventRetention;
+import org.failoverdashboard.history.internal.samples.SampleQueue;
+import org.failoverdashboard.history.internal.samples.SampleUpkeep;
+import org.failoverdashboard.monitoring.api.LiveState;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.Time;
 
 /** What history does periodically. Timers are not persistent: every observer runs its own. */
 @Singleton
@@ -21,8 +35,43 @@ import org.failoverdashboard.history.internal.SampleService.Duty;
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
 public class HistoryTimers {
-  @Inject private SampleService samples;
+  private static final Logger LOG = System.getLogger(HistoryTimers.class.getName());
+
+  enum Duty {
+    SAMPLE(Duration.ofSeconds(1)),
+    ROLL_UP(Duration.ofSeconds(10)),
+    /** How far the read replica is behind. */
+    ASK_REPLICA(Duration.ofSeconds(1)),
+    /** Partitions are made days ahead, so this may fail for days. */
+    KEEP(Duration.ofMinutes(5));
+
+    private final Duration every;
+
+    Duty(Duration every) {
+      this.every = every;
+    }
+
+    Duration every() {
+      return every;
+    }
+  }
+
+  private final Sampler sampler = new Sampler();
+
+  @Inject private LiveState live;
+  @Inject private Watching watching;
+  @Inject private ViewRecorder views;
+  @Inject private SampleQueue queue;
+  @Inject private SampleUpkeep upkeep;
+  @Inject private JdbcEventStore store;
+  @Inject private EventRetention retention;
+  @Inject private ReplicaSource replica;
+  @Inject private ControlDatabase database;
+  @Inject private Time time;
+
   @Resource private TimerService timers;
+
+  private boolean partitioned;
 
   @PostConstruct
   void start() {
@@ -32,8 +81,49 @@ public class HistoryTimers {
     }
   }
 
+  /** What fails is tried again when it is due the next time. */
   @Timeout
   void due(Timer timer) {
-    samples.perform((Duty) timer.getInfo());
+    Duty duty = (Duty) timer.getInfo();
+    try {
+      switch (duty) {
+        case SAMPLE -> {
+          long nanos = time.nanoTime();
+          queue.offer(
+              sampler.take(
+                  live.clusters(),
+                  cluster -> watching.commitTime(cluster, nanos),
+                  time.now(),
+                  nanos));
+          views.catchUp();
+        }
+        case ROLL_UP -> rollUp();
+        case ASK_REPLICA -> replica.check();
+        case KEEP -> keep();
+      }
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.WARNING, "History: {0} failed and is tried again: {1}", duty, e);
+    }
+  }
+
+  private void rollUp() throws SQLException {
+    if (!database.migrated()) {
+      return;
+    }
+    if (!partitioned) {
+      upkeep.makeAhead();
+      partitioned = true;
+    }
+    upkeep.rollUp();
+  }
+
+  private void keep() throws SQLException {
+    if (!database.migrated()) {
+      return;
+    }
+    upkeep.makeAhead();
+    store.endLeftOpen();
+    upkeep.retain();
+    retention.retire();
   }
 }

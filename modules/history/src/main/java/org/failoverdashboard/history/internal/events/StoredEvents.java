@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
@@ -11,10 +13,12 @@ import org.failoverdashboard.history.domain.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Answers with what is new from memory and with pages from the store. */
+@Dependent
 public final class StoredEvents implements EventLog {
   private final EventReader reader;
   private final RecentHistory recent;
 
+  @Inject
   public StoredEvents(EventReader reader, RecentHistory recent) {
     this.reader = reader;
     this.recent = recent;

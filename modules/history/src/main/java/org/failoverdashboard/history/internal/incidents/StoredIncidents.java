@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.internal.incidents;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +23,12 @@ import org.failoverdashboard.regions.api.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Answers with the newest incidents from memory and with older ones from the store. */
+@Dependent
 public final class StoredIncidents implements Incidents {
   private final EventReader reader;
   private final RecentHistory recent;
 
+  @Inject
   public StoredIncidents(EventReader reader, RecentHistory recent) {
     this.reader = reader;
     this.recent = recent;

@@ -32,7 +32,7 @@ public final class ViewRecorder {
   }
 
   /** Returns at once. Of one cluster called in the order in which its views were made. */
-  void changed(ClusterView view) {
+  public void changed(ClusterView view) {
     changes.changed(view, time.now(), time.nanoTime()).ifPresent(this::record);
   }
 
