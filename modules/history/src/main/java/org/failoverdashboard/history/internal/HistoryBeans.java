@@ -33,7 +33,7 @@ import org.failoverdashboard.history.api.incidents.Reliabilities;
 import org.failoverdashboard.history.api.incidents.ReportSource;
 import org.failoverdashboard.history.api.past.Past;
 import org.failoverdashboard.history.api.past.Redecisions;
-import org.failoverdashboard.history.domain.Levels;
+import org.failoverdashboard.history.domain.charts.Levels;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.charts.ReplicaSource;

@@ -17,7 +17,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.failoverdashboard.history.domain.Sampler;
+import org.failoverdashboard.history.domain.charts.Sampler;
 import org.failoverdashboard.history.internal.charts.ReplicaSource;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.past.ViewRecorder;

@@ -9,7 +9,7 @@ import java.util.Objects;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.BeforeEach;

@@ -11,7 +11,7 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainEnds;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 import org.failoverdashboard.history.internal.samples.SampleCodec;
 import org.failoverdashboard.regions.api.NodeId;

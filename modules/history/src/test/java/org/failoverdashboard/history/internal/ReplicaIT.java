@@ -13,7 +13,7 @@ import java.util.Map;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.incidents.ReportSource.Place;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.HistoryDatabase.Standby;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
 import org.failoverdashboard.history.internal.charts.ReplicaSource;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.Subscriptions;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.StoredSubscriptions;
 import org.junit.jupiter.api.BeforeEach;

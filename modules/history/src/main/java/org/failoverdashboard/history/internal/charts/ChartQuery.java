@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.charts.SampleLevel;
-import org.failoverdashboard.history.domain.ChartSteps;
+import org.failoverdashboard.history.domain.charts.ChartSteps;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 
 /**

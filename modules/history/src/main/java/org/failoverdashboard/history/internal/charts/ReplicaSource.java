@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.incidents.ReportSource;
-import org.failoverdashboard.history.domain.Staleness;
+import org.failoverdashboard.history.domain.charts.Staleness;
 import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 

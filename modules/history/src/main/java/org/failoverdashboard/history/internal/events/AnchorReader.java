@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
-import org.failoverdashboard.history.domain.HashChain.Link;
+import org.failoverdashboard.history.domain.events.HashChain.Link;
 
 /**
  * Reads where the chains of streams begin whose first events were let go, and whether that is what

@@ -13,10 +13,10 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.events.ChainEnds;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
-import org.failoverdashboard.history.domain.HashChain;
-import org.failoverdashboard.history.domain.HashChain.Break;
-import org.failoverdashboard.history.domain.HashChain.Link;
-import org.failoverdashboard.history.domain.StoredEvent;
+import org.failoverdashboard.history.domain.events.HashChain;
+import org.failoverdashboard.history.domain.events.HashChain.Break;
+import org.failoverdashboard.history.domain.events.HashChain.Link;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.AnchorReader.Anchor;
 import org.jspecify.annotations.Nullable;
 

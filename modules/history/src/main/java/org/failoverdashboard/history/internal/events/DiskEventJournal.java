@@ -6,7 +6,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 
 /** Events on disk: each append is forced there before it counts as kept. */
 public final class DiskEventJournal implements EventJournal, AutoCloseable {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.history.internal.events;
 
 import java.util.List;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 
 /** Where events wait while the control database is away. Used by one thread. */
 public interface EventJournal {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.history.domain.EventContent;
-import org.failoverdashboard.history.domain.StoredEvent;
+import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.regions.api.Actor;
 import org.jspecify.annotations.Nullable;
 

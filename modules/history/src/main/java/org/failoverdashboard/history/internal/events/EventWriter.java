@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.events.Durability;
 import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.history.domain.EventContent;
+import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Time;

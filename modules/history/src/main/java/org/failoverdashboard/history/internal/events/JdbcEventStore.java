@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.domain.IncidentProjection;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.EventStore;

@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.failoverdashboard.history.domain.EventContent;
-import org.failoverdashboard.history.domain.RetiredEvents;
-import org.failoverdashboard.history.domain.StoredEvent;
-import org.failoverdashboard.history.domain.Trails;
+import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.domain.events.RetiredEvents;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.regions.api.DomainEvent;
 
 /**
@@ -42,7 +42,7 @@ public final class StoreFollower {
       return;
     }
     List<StoredEvent> newest = reader.before(null, Long.MAX_VALUE, RecentHistory.EVENTS);
-    List<StoredEvent> ofIncidents = new ArrayList<>(reader.ofOpenIncidents(Trails.MOST_OPEN));
+    List<StoredEvent> ofIncidents = new ArrayList<>(reader.ofOpenIncidents(IncidentTrails.MOST_OPEN));
     ofIncidents.addAll(reader.ofIncidentsBefore(NEWEST, RecentHistory.INCIDENTS));
     recent.loaded(
         newest.reversed().stream().map(StoredEvent::recorded).toList(),

@@ -9,7 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.domain.StoredEvent;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Answers with what is new from memory and with pages from the store. */

@@ -10,7 +10,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.Subscriptions;
-import org.failoverdashboard.history.domain.StoredEvent;
+import org.failoverdashboard.history.domain.events.StoredEvent;
 
 /**
  * Subscriptions as rows of the control database.

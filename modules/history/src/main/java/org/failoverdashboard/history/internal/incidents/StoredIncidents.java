@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.domain.IncidentProjection;
-import org.failoverdashboard.history.domain.StoredEvent;
-import org.failoverdashboard.history.domain.Trails;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.IncidentProjection;
+import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.StoreFollower;
@@ -70,7 +70,7 @@ public final class StoredIncidents implements Incidents {
 
   private List<Incident> page(
       List<Incident> stored, Predicate<Incident> wanted, UUID end, int limit) {
-    TreeMap<UUID, Incident> found = new TreeMap<>(Trails.NEWEST_FIRST);
+    TreeMap<UUID, Incident> found = new TreeMap<>(IncidentTrails.NEWEST_FIRST);
     stored.forEach(incident -> found.put(incident.id(), incident));
     recent.newestIncidents().stream()
         .filter(wanted)
@@ -89,7 +89,7 @@ public final class StoredIncidents implements Incidents {
   }
 
   private static List<Incident> stored(Reading reading, int limit) {
-    Trails trails = new Trails(limit);
+    IncidentTrails trails = new IncidentTrails(limit);
     try {
       reading.events().stream().map(event -> event.content().toDomainEvent()).forEach(trails::add);
     } catch (SQLException e) {

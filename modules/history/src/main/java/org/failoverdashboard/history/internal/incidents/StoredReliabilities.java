@@ -11,8 +11,8 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Reliabilities;
 import org.failoverdashboard.history.api.incidents.Reliability;
-import org.failoverdashboard.history.domain.ReliabilityProjection;
-import org.failoverdashboard.history.domain.Trails;
+import org.failoverdashboard.history.domain.incidents.IncidentTrails;
+import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.regions.api.Cluster;
@@ -76,7 +76,7 @@ public final class StoredReliabilities implements Reliabilities {
 
   /** One at a time, since each holds that many. */
   private synchronized List<Incident> stored(Instant from, Instant to) {
-    Trails trails = new Trails(MOST);
+    IncidentTrails trails = new IncidentTrails(MOST);
     try {
       reader.ofIncidentsBegun(from, to, MOST).stream()
           .map(event -> event.content().toDomainEvent())

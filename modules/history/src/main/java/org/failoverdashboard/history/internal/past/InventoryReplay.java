@@ -9,9 +9,9 @@ import java.util.HashSet;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.history.domain.InventoryProjection;
-import org.failoverdashboard.history.domain.InventoryStates;
-import org.failoverdashboard.history.domain.KeptState;
+import org.failoverdashboard.history.domain.past.InventoryProjection;
+import org.failoverdashboard.history.domain.past.InventoryStates;
+import org.failoverdashboard.history.domain.past.KeptState;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.DomainEvent;
 

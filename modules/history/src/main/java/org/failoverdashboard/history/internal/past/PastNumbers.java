@@ -17,9 +17,9 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
-import org.failoverdashboard.history.domain.Levels;
-import org.failoverdashboard.history.domain.PastProjection;
-import org.failoverdashboard.history.domain.PastProjection.Series;
+import org.failoverdashboard.history.domain.charts.Levels;
+import org.failoverdashboard.history.domain.past.PastProjection;
+import org.failoverdashboard.history.domain.past.PastProjection.Series;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.jspecify.annotations.Nullable;
 

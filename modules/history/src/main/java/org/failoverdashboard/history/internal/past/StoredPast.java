@@ -21,12 +21,12 @@ import org.failoverdashboard.history.api.past.Past;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastFleet;
 import org.failoverdashboard.history.api.past.Playback;
-import org.failoverdashboard.history.domain.PastProjection;
-import org.failoverdashboard.history.domain.PastProjection.Existence;
-import org.failoverdashboard.history.domain.PastRegions;
-import org.failoverdashboard.history.domain.StoredEvent;
-import org.failoverdashboard.history.domain.Trails;
-import org.failoverdashboard.history.domain.ViewEvents;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.incidents.IncidentTrails;
+import org.failoverdashboard.history.domain.past.PastProjection;
+import org.failoverdashboard.history.domain.past.PastProjection.Existence;
+import org.failoverdashboard.history.domain.past.PastRegions;
+import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.NodeId;
@@ -176,7 +176,7 @@ public final class StoredPast implements Past {
   /** As far as each had come by then. */
   private List<Incident> incidents(Instant at) throws SQLException {
     UUID begun = EventReader.firstId(at.plusMillis(1));
-    Trails trails = new Trails(INCIDENTS);
+    IncidentTrails trails = new IncidentTrails(INCIDENTS);
     domain(events.ofIncidentsBefore(begun, INCIDENTS)).stream()
         .filter(event -> !event.at().isAfter(at))
         .forEach(trails::add);

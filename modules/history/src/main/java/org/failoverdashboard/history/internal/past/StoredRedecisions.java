@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecisions;
-import org.failoverdashboard.history.domain.Redecider;
-import org.failoverdashboard.history.domain.StoredEvent;
+import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.past.Redecider;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Policy;
 

@@ -2,8 +2,8 @@ package org.failoverdashboard.history.internal.past;
 
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.failoverdashboard.history.domain.ViewChanges;
-import org.failoverdashboard.history.domain.ViewEvents;
+import org.failoverdashboard.history.domain.past.ViewChanges;
+import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.LiveState;

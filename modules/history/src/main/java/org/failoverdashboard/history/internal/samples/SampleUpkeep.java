@@ -16,7 +16,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.domain.Levels;
+import org.failoverdashboard.history.domain.charts.Levels;
 import org.failoverdashboard.regions.api.Time;
 
 /**

@@ -1,0 +1,266 @@
+package org.failoverdashboard.history.domain.incidents;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.incidents.Incident.Holder;
+import org.failoverdashboard.history.api.incidents.Incident.Kind;
+import org.failoverdashboard.history.api.incidents.Incident.Phase;
+import org.failoverdashboard.history.api.incidents.Incident.State;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.jspecify.annotations.Nullable;
+
+/** What an incident's events add up to. */
+public final class IncidentProjection {
+  /** What the types of all events that tell of a phase begin with. */
+  public static final String TYPE_PREFIX = "incident.";
+
+  /** Somebody has it in hand from then on. */
+  public static final String TAKEN = "incident.taken";
+
+  /** How a loss that was excluded was told before that was told as such. */
+  private static final String NOTHING_LOST = "nothing ";
+
+  private static final String CLUSTER_STREAM = DomainEvent.clusterStream("");
+
+  private static final Map<String, IncidentPhase> PHASES =
+      Arrays.stream(IncidentPhase.values())
+          .collect(Collectors.toUnmodifiableMap(IncidentProjection::type, Function.identity()));
+
+  private record Step(IncidentPhase phase, DomainEvent event) {
+    /** By the monotonic clock of whoever saw the whole incident; else by the wall clock. */
+    double elapsedMs(Instant startedAt) {
+      return event.payload().get("elapsed_ms") instanceof Number ms
+          ? ms.doubleValue()
+          : Duration.between(startedAt, event.at()).toNanos() / 1e6;
+    }
+
+    @Nullable String text(String field) {
+      return event.payload().get(field) instanceof String text ? text : null;
+    }
+
+    @Nullable Long number(String field) {
+      return event.payload().get(field) instanceof Number number
+          ? Long.valueOf(Math.round(number.doubleValue()))
+          : null;
+    }
+  }
+
+  private IncidentProjection() {}
+
+  public static String type(IncidentPhase phase) {
+    return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether the event changes what an incident looks like: a phase, or who has it in hand. */
+  public static boolean tells(DomainEvent event) {
+    return step(event).isPresent() || (event.type().equals(TAKEN) && event.incident() != null);
+  }
+
+  /**
+   * The incident after these events; empty when none of them tells of a phase.
+   *
+   * @param events of one incident, in the order in which they happened
+   */
+  public static Optional<Incident> project(List<DomainEvent> events) {
+    List<Step> steps = events.stream().flatMap(event -> step(event).stream()).toList();
+    UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
+    return id == null ? Optional.empty() : Optional.of(incident(id, steps, holder(events)));
+  }
+
+  private static Optional<Step> step(DomainEvent event) {
+    IncidentPhase phase = PHASES.get(event.type());
+    return phase == null || event.incident() == null
+        ? Optional.empty()
+        : Optional.of(new Step(phase, event));
+  }
+
+  /** The last who took it. */
+  private static @Nullable Holder holder(List<DomainEvent> events) {
+    return events.reversed().stream()
+        .filter(event -> event.type().equals(TAKEN))
+        .findFirst()
+        .map(event -> new Holder(event.actor(), event.at()))
+        .orElse(null);
+  }
+
+  private static Incident incident(UUID id, List<Step> steps, @Nullable Holder holder) {
+    DomainEvent first = steps.getFirst().event();
+    Optional<Step> begun =
+        last(steps, IncidentPhase.SUSPECTED).or(() -> last(steps, IncidentPhase.ORDERED));
+    Optional<Step> promoted = last(steps, IncidentPhase.PROMOTED);
+    Optional<Step> writable = writable(steps);
+    Step deciding = deciding(steps);
+    Instant startedAt = startedAt(steps.getFirst());
+    State state = state(deciding, promoted.isPresent());
+    return new Incident(
+        id,
+        first.stream().substring(CLUSTER_STREAM.length()),
+        kind(begun, last(steps, IncidentPhase.CONFIRMED).isPresent()),
+        state,
+        startedAt,
+        hasEnded(state) ? deciding.event().at() : null,
+        begun.map(step -> step.text("primary")).orElse(null),
+        // A promoted node may have died, and another one have taken its place.
+        last(steps, IncidentPhase.PUBLISHED)
+            .or(() -> promoted)
+            .or(() -> writable)
+            .map(step -> step.text("node"))
+            .orElse(null),
+        writable.map(step -> rtoMs(steps, step, startedAt)).orElse(null),
+        rpoBytes(steps),
+        steps.stream().map(step -> phase(step, startedAt)).toList(),
+        lossExcluded(steps),
+        state == State.BLOCKED ? actsAt(deciding) : null,
+        holder,
+        begun.map(step -> step.text("region")).filter(region -> !region.isEmpty()).orElse(null));
+  }
+
+  private static @Nullable Instant actsAt(Step blocked) {
+    Long in = blocked.number("acts_in_ms");
+    return in == null ? null : blocked.event().at().plusMillis(in);
+  }
+
+  /** The first write of the node that leads in the end: who takes over proves it once more. */
+  private static Optional<Step> writable(List<Step> steps) {
+    Optional<Step> last = last(steps, IncidentPhase.WRITABLE);
+    return steps.stream()
+        .filter(step -> step.phase() == IncidentPhase.WRITABLE)
+        .filter(step -> Objects.equals(step.text("node"), last.orElseThrow().text("node")))
+        .findFirst();
+  }
+
+  /**
+   * By the monotonic clock of whoever saw the whole outage; by the wall clock where another
+   * observer took over in between.
+   */
+  private static Long rtoMs(List<Step> steps, Step writable, Instant startedAt) {
+    Long told = writable.number("rto_ms");
+    if (told != null) {
+      return told;
+    }
+    Instant begun =
+        steps.stream()
+            .filter(step -> step.phase() == IncidentPhase.QUIESCED)
+            .map(step -> step.event().at())
+            .findFirst()
+            .orElse(startedAt);
+    return Math.max(0, Duration.between(begun, writable.event().at()).toMillis());
+  }
+
+  /** As whoever chose the new primary judged it; who only finishes the promotion says nothing. */
+  private static @Nullable Long rpoBytes(List<Step> steps) {
+    return judged(steps).map(step -> step.number("loss_bytes")).orElse(null);
+  }
+
+  /** Where the promotion judged the loss. */
+  private static Optional<Step> judged(List<Step> steps) {
+    return steps.reversed().stream()
+        .filter(step -> step.phase() == IncidentPhase.PROMOTED)
+        .filter(step -> step.number("loss_bytes") != null || step.text("loss") != null)
+        .findFirst();
+  }
+
+  /** Nothing known to be missing is no proof that nothing is. */
+  private static @Nullable Boolean lossExcluded(List<Step> steps) {
+    return judged(steps)
+        .map(step ->
+            step.event().payload().get("loss_excluded") instanceof Boolean told
+                ? told
+                : Boolean.valueOf(String.valueOf(step.text("loss")).startsWith(NOTHING_LOST)))
+        .orElse(null);
+  }
+
+  /** What began as a stall may have ended as a failover. */
+  private static Kind kind(Optional<Step> begun, boolean confirmed) {
+    Kind kind = begun.map(IncidentProjection::kind).orElse(Kind.FAILOVER);
+    return kind == Kind.STALL && confirmed ? Kind.FAILOVER : kind;
+  }
+
+  private static Kind kind(Step begun) {
+    String named = begun.text("kind");
+    return Arrays.stream(Kind.values())
+        .filter(kind -> kind.name().equals(named))
+        .findFirst()
+        .orElse(Kind.FAILOVER);
+  }
+
+  /** The step that says how the incident stands. */
+  private static Step deciding(List<Step> steps) {
+    Step deciding = steps.getFirst();
+    for (Step step : steps) {
+      deciding = changes(deciding, step) ? step : deciding;
+    }
+    return deciding;
+  }
+
+  /**
+   * The old primary's rejoining changes nothing. Nor does an observer that ends what has ended: one
+   * that told of it while nobody led cannot know whether another one ended it since. And nothing
+   * does once its cluster was deleted.
+   */
+  private static boolean changes(Step before, Step step) {
+    return before.phase() != IncidentPhase.CLOSED
+        && step.phase() != IncidentPhase.REJOINED
+        && (step.phase() != IncidentPhase.RECOVERED || !hasEnded(stateAfter(before.phase())));
+  }
+
+  /** Whoever sees a cluster well again may not know that another node was promoted for it. */
+  private static State state(Step deciding, boolean promoted) {
+    State state = stateAfter(deciding.phase());
+    return promoted && state == State.RECOVERED ? State.RESOLVED : state;
+  }
+
+  private static State stateAfter(IncidentPhase phase) {
+    return switch (phase) {
+      case ORDERED,
+          QUIESCED,
+          SUSPECTED,
+          CONFIRMED,
+          FENCED,
+          NOT_FENCED,
+          PROMOTED,
+          WRITABLE,
+          AWAITING_STANDBY,
+          PUBLISHED ->
+          State.RUNNING;
+      case STREAMING_AGAIN, REJOINED -> State.RESOLVED;
+      case RECOVERED -> State.RECOVERED;
+      case RESTORED -> State.RESTORED;
+      case BLOCKED -> State.BLOCKED;
+      case CLOSED -> State.CLOSED;
+    };
+  }
+
+  private static boolean hasEnded(State state) {
+    return switch (state) {
+      case RUNNING, BLOCKED -> false;
+      case RESOLVED, RECOVERED, RESTORED, CLOSED -> true;
+    };
+  }
+
+  /** By the monotonic clock, should the first event kept not be the first that happened. */
+  private static Instant startedAt(Step first) {
+    Instant at = first.event().at();
+    return at.minus(Duration.ofNanos(Math.round(first.elapsedMs(at) * 1e6)));
+  }
+
+  private static Phase phase(Step step, Instant startedAt) {
+    DomainEvent event = step.event();
+    return new Phase(step.phase(), event.at(), step.elapsedMs(startedAt), event.reason());
+  }
+
+  private static Optional<Step> last(List<Step> steps, IncidentPhase phase) {
+    return steps.reversed().stream().filter(step -> step.phase() == phase).findFirst();
+  }
+}

@@ -1,0 +1,40 @@
+package org.failoverdashboard.history.domain.past;
+
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.failoverdashboard.history.domain.events.RetiredEvents;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What had become of a region or a cluster by the last of its events that retention let go, so that
+ * the inventory can still be made from what is left.
+ *
+ * @param stream whose events are gone
+ * @param state as {@link InventoryProjection} has it; null when there was nothing any more
+ */
+public record KeptState(String stream, @Nullable Map<String, Object> state) {
+  /** The type of the events that tell it, in the stream of which nothing ever goes. */
+  public static final String TYPE = "history.state_kept";
+
+  public DomainEvent told(UUID id, Instant at, Actor by) {
+    Map<String, Object> payload = new HashMap<>(Map.of("stream", stream));
+    if (state != null) {
+      payload.put("state", state);
+    }
+    String reason = "What the events of " + stream + " that are gone had made of it.";
+    return new DomainEvent(id, RetiredEvents.STREAM, TYPE, at, by, null, reason, payload);
+  }
+
+  /** Empty for an event that tells of something else. */
+  @SuppressWarnings("unchecked") // Of a JSON object, the names are texts.
+  public static Optional<KeptState> of(DomainEvent event) {
+    return event.type().equals(TYPE) && event.payload().get("stream") instanceof String stream
+        ? Optional.of(new KeptState(stream, (Map<String, Object>) event.payload().get("state")))
+        : Optional.empty();
+  }
+}
