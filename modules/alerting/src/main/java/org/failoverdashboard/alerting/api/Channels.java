@@ -60,4 +60,11 @@ public interface Channels {
 
   /** Ends it now. */
   void endSilence(UUID id, Actor by);
+
+  /**
+   * A channel that would hear of an alert.
+   *
+   * @param afterMinutes 0 at once; otherwise when nobody has said by then that they look after it
+   */
+  record Hearer(String channel, int afterMinutes) {}
 }

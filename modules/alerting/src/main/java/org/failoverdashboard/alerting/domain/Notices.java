@@ -35,7 +35,7 @@ import org.failoverdashboard.regions.api.Node;
  */
 public record Notices(
     List<Alert> alerts,
-    Routing routing,
+    RouteTable routing,
     List<Silence> silences,
     Set<String> doubtful,
     Instant now) {

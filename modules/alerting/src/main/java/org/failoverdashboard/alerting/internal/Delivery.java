@@ -25,7 +25,7 @@ import org.failoverdashboard.alerting.domain.AlertTable;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notice;
 import org.failoverdashboard.alerting.domain.Notices;
-import org.failoverdashboard.alerting.domain.Routing;
+import org.failoverdashboard.alerting.domain.RouteTable;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.regions.api.Actor;
@@ -202,7 +202,7 @@ final class Delivery {
     return new Notices(
         // A lost region explains what ended after it.
         AlertRows.read(connection, AlertRows.PENDING, now.minus(Notices.LATE.multipliedBy(2))),
-        Routing.among(
+        RouteTable.among(
             rows.all(connection).stream().map(Channel::name).collect(toSet()),
             rows.routes(connection)),
         Notices.silences(rows.silences(connection, now.minus(Notices.LATE)), declared.get()),

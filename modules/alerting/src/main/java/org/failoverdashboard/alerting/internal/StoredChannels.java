@@ -24,7 +24,7 @@ import org.failoverdashboard.alerting.api.Channel;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.api.Channels;
-import org.failoverdashboard.alerting.api.Hearer;
+import org.failoverdashboard.alerting.api.Channels.Hearer;
 import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.api.Silence;
@@ -34,7 +34,7 @@ import org.failoverdashboard.alerting.domain.AlertTable;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notice;
 import org.failoverdashboard.alerting.domain.Notices;
-import org.failoverdashboard.alerting.domain.Routing;
+import org.failoverdashboard.alerting.domain.RouteTable;
 import org.failoverdashboard.alerting.domain.ScopeCheck;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 import org.failoverdashboard.regions.api.Actor;
@@ -284,7 +284,7 @@ final class StoredChannels implements Channels {
 
   @Override
   public DeclaredBeside declared(AlertingForm form, boolean prune) {
-    return new DeclaredAlerting(form, prune, transactions, rows, this);
+    return new DeclaredChannels(form, prune, transactions, rows, this);
   }
 
   @Override
@@ -312,7 +312,7 @@ final class StoredChannels implements Channels {
             List.of());
     return transactions.run(connection -> {
       List<String> names = rows.all(connection).stream().map(Channel::name).toList();
-      Routing routing = Routing.among(Set.copyOf(names), rows.routes(connection));
+      RouteTable routing = RouteTable.among(Set.copyOf(names), rows.routes(connection));
       if (row.id().equals(AlertTable.DATABASE_AWAY)) {
         // Whoever tells of it cannot ask for the routes.
         return names.stream().map(name -> new Hearer(name, 0)).toList();

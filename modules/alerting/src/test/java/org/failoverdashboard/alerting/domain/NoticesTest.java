@@ -421,7 +421,7 @@ class NoticesTest {
     Instant now = SINCE.plusSeconds(second);
     return new Notices(
             alerts.stream().filter(it -> !it.openedAt().isAfter(now)).toList(),
-            Routing.among(Set.of("here", "elsewhere"), routes),
+            RouteTable.among(Set.of("here", "elsewhere"), routes),
             silences,
             doubtful,
             now)

@@ -27,7 +27,7 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Channel;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
-import org.failoverdashboard.alerting.api.Hearer;
+import org.failoverdashboard.alerting.api.Channels.Hearer;
 import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Silence;

@@ -99,7 +99,7 @@ public final class Add {
 
   private void run() {
     String cluster = clusterOf(target).map(this::again).orElseGet(this::added);
-    Optional<String> lost = Report.lost(cluster, known(cluster, "status"));
+    Optional<String> lost = AddOutput.lost(cluster, known(cluster, "status"));
     if (lost.isPresent() && losesNothing) {
       throw new LauncherException(
           lost.get() + " --lose-nothing on needs a primary: run this again once there is one.");
@@ -116,8 +116,8 @@ public final class Add {
       change(cluster + "/policy", policy);
       readiness = asked(cluster);
     }
-    console.say(Report.of(cluster, readiness, known(cluster, "explain"), target));
-    console.say(Report.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
+    console.say(AddOutput.of(cluster, readiness, known(cluster, "explain"), target));
+    console.say(AddOutput.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
   }
 
   /** Of a cluster that was just added not everything is known. */
@@ -178,7 +178,7 @@ public final class Add {
             JSON.createObjectNode().put("region", region)));
     if (arguments.options().containsKey(LOSE_NOTHING) && !losesNothing) {
       console.say(
-          Report.givenBack(
+          AddOutput.givenBack(
               console.make(
                   "Giving back what was there before its commits waited for a standby",
                   () -> required(program.send("DELETE", losingNothing(cluster), "")))));
@@ -214,10 +214,10 @@ public final class Add {
             "Looking for the servers of its cluster",
             () -> program.send("POST", CLUSTERS + "/discover", asked.toString()));
     if (answer.status() != 200) {
-      throw new LauncherException(Report.refused(answer.body()) + "\n\n" + admission());
+      throw new LauncherException(AddOutput.refused(answer.body()) + "\n\n" + admission());
     }
     JsonNode found = answer.body();
-    console.say(Report.found(found));
+    console.say(AddOutput.found(found));
     found.path("cluster").path("nodes").valueStream().map(Target::at).forEach(this::refuseKnown);
     if (!found.path("complete").asBoolean() && !incomplete) {
       throw new LauncherException(
@@ -314,7 +314,7 @@ public final class Add {
             .append(name)
             .append('=')
             .append(URLEncoder.encode(value, StandardCharsets.UTF_8)));
-    return Report.admission(required(program.send("GET", "/api/v1/admission" + query, "")));
+    return AddOutput.admission(required(program.send("GET", "/api/v1/admission" + query, "")));
   }
 
   /** Of a look that began after the last change. */
@@ -339,7 +339,7 @@ public final class Add {
 
   private static JsonNode required(Answer answer) {
     if (answer.status() >= 300) {
-      throw new LauncherException(Report.refused(answer.body()));
+      throw new LauncherException(AddOutput.refused(answer.body()));
     }
     return answer.body();
   }

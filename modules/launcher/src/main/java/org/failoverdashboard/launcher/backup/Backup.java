@@ -54,9 +54,9 @@ public final class Backup {
 
   private static Manifest taken(ControlServer control, Path file, Environment environment) {
     try {
-      return new Taking(control.dataSource()).write(file, environment.time().now());
+      return new BackupWriter(control.dataSource()).write(file, environment.time().now());
     } catch (SQLException | IOException e) {
-      throw Failures.of("The backup cannot be written", e);
+      throw new LauncherException("The backup cannot be written: " + e.getMessage(), e);
     }
   }
 
@@ -66,14 +66,14 @@ public final class Backup {
       Files.move(
           untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw Failures.of("The backup is in " + untried + " and cannot be called " + file, e);
+      throw new LauncherException("The backup is in " + untried + " and cannot be called " + file + ": " + e.getMessage(), e);
     }
   }
 
   private static InventoryProof tryOut(Path file, Environment environment) {
     try (Archive archive = Archive.open(file)) {
       archive.verify();
-      return Scratch.tryOut(archive, environment);
+      return ScratchServer.tryOut(archive, environment);
     }
   }
 

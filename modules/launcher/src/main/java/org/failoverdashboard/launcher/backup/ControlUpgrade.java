@@ -8,6 +8,7 @@ import org.failoverdashboard.embedded.EarlierControl;
 import org.failoverdashboard.embedded.NewControlServer;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.Time;
 
 /**
@@ -35,7 +36,7 @@ public final class ControlUpgrade {
   private static void upgrade(EarlierControl earlier, Time time) {
     try {
       try (ControlServer control = earlier.open(time)) {
-        new Taking(control.dataSource()).write(earlier.backup(), time.now());
+        new BackupWriter(control.dataSource()).write(earlier.backup(), time.now());
       }
       try (Archive archive = Archive.open(earlier.backup());
           NewControlServer successor = earlier.successor(time)) {
@@ -43,7 +44,7 @@ public final class ControlUpgrade {
         successor.keep();
       }
     } catch (SQLException | IOException e) {
-      throw Failures.of("The control database cannot be upgraded, and stays as it was", e);
+      throw new LauncherException("The control database cannot be upgraded, and stays as it was: " + e.getMessage(), e);
     }
   }
 }

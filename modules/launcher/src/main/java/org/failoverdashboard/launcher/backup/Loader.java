@@ -27,8 +27,8 @@ final class Loader {
 
   /** What is done to the rows before anybody can see them. */
   @FunctionalInterface
-  interface Settling {
-    void settle(Connection connection) throws SQLException;
+  interface Amendment {
+    void amend(Connection connection) throws SQLException;
   }
 
   private final Archive archive;
@@ -47,14 +47,14 @@ final class Loader {
    * @throws LauncherException when the target is not empty, the backup is a newer program's, or
    *     what was restored is not what was backed up
    */
-  void load(Settling settling) throws SQLException, IOException {
+  void load(Amendment amendment) throws SQLException, IOException {
     requireEmpty();
     requireKnownVersion();
     Flyway.configure().dataSource(target).target(manifest.schemaVersion()).load().migrate();
     try (Connection connection = target.getConnection()) {
       connection.setAutoCommit(false);
       fill(connection);
-      settling.settle(connection);
+      amendment.amend(connection);
       connection.commit();
     }
     verifyChain();

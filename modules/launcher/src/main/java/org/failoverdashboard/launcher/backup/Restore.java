@@ -44,15 +44,15 @@ public final class Restore {
   private static void restore(Archive archive, NewControlServer control, Environment environment) {
     try {
       Ids ids = new UuidV7(environment.time(), new SecureRandom());
-      Pausing pausing = new Pausing(archive.manifest(), ids, environment.time());
-      new Loader(archive, control.dataSource()).load(pausing);
+      RestorePause pause = new RestorePause(archive.manifest(), ids, environment.time());
+      new Loader(archive, control.dataSource()).load(pause);
       // What is told now is told as this program tells it.
       Flyway.configure().dataSource(control.dataSource()).load().migrate();
-      pausing.tell(control.dataSource());
+      pause.tell(control.dataSource());
       control.grantDailyWork();
       control.keep();
     } catch (SQLException | IOException e) {
-      throw Failures.of("The backup cannot be restored", e);
+      throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
     }
   }
 

@@ -73,7 +73,7 @@ class BackupIT {
     control = source("postgres");
     fill();
     file = directory.resolve("control.backup");
-    manifest = new Taking(control).write(file, NOW);
+    manifest = new BackupWriter(control).write(file, NOW);
   }
 
   @AfterAll
@@ -173,9 +173,9 @@ class BackupIT {
 
   @Test
   void aRestoredDatabaseGoesOnWithEveryClusterPausedAndTellsSo() throws Exception {
-    Pausing pausing = pausing(manifest);
+    RestorePause pause = pausing(manifest);
     DataSource restored = restored(file, pausing);
-    pausing.tell(restored);
+    pause.tell(restored);
 
     assertThat(texts(restored, "select paused_reason from cluster where paused"))
         .singleElement()
@@ -213,10 +213,10 @@ class BackupIT {
                 'Moved by hand', null)\
         """);
     Path backup = directory.resolve("timed.backup");
-    Pausing pausing = pausing(new Taking(source).write(backup, NOW));
+    RestorePause pause = pausing(new BackupWriter(source).write(backup, NOW));
 
     DataSource restored = restored(backup, pausing);
-    pausing.tell(restored);
+    pause.tell(restored);
 
     assertThat(texts(restored, "select name from cluster where paused and paused_until is null"))
         .containsExactlyInAnyOrder("orders", "billing");
@@ -231,7 +231,7 @@ class BackupIT {
   /** Its rows were written by SQL, and no event tells of them. */
   @Test
   void anInventoryThatItsEventsDoNotTellOfIsSaidAndNotRefused() throws Exception {
-    InventoryProof proof = Scratch.proof(restored(file));
+    InventoryProof proof = ScratchServer.proof(restored(file));
 
     assertThat(Backup.told(file, manifest, proof))
         .contains("restored to a scratch database", "cluster:orders", "NOT WHAT ITS EVENTS SAY");
@@ -253,11 +253,11 @@ class BackupIT {
         }
         connection.rollback();
         another.rollback();
-        Taking.beginSnapshot(connection);
+        BackupWriter.beginSnapshot(connection);
         assertThat(text(connection, "show transaction_isolation")).isEqualTo("repeatable read");
       }
 
-      Manifest taken = new Taking(pooled).write(directory.resolve("pooled.backup"), NOW);
+      Manifest taken = new BackupWriter(pooled).write(directory.resolve("pooled.backup"), NOW);
 
       assertThat(taken.tables()).isEqualTo(manifest.tables());
       for (int session = 0; session < 2 * Pooler.SESSIONS; session++) {
@@ -328,11 +328,11 @@ class BackupIT {
     Path releases = Path.of(System.getProperty("failover.repository", "../.."));
     Path earlier = releases.resolve("db-migrations/src/test/releases/87f18fa/history.backup");
     Manifest of = manifestOf(earlier);
-    Pausing pausing = pausing(of);
+    RestorePause pause = pausing(of);
     DataSource restored = restored(earlier, pausing);
 
     Flyway.configure().dataSource(restored).load().migrate();
-    pausing.tell(restored);
+    pause.tell(restored);
 
     assertThat(StandaloneHistory.verify(restored, null).holds()).isTrue();
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("legacy");
@@ -348,18 +348,18 @@ class BackupIT {
     execute(
         first, "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
     Path backup = directory.resolve("first.backup");
-    Pausing pausing = pausing(new Taking(first).write(backup, NOW));
+    RestorePause pause = pausing(new BackupWriter(first).write(backup, NOW));
 
     DataSource restored = restored(backup, pausing);
     Flyway.configure().dataSource(restored).load().migrate();
-    pausing.tell(restored);
+    pause.tell(restored);
 
     assertThat(texts(restored, "select name from cluster where paused")).containsExactly("orders");
     assertThat(StandaloneHistory.verify(restored, null).holds()).isTrue();
   }
 
-  private static Pausing pausing(Manifest manifest) {
-    return new Pausing(manifest, new UuidV7(TIME, new SplittableRandom(8)), TIME);
+  private static RestorePause pause(Manifest manifest) {
+    return new RestorePause(manifest, new UuidV7(TIME, new SplittableRandom(8)), TIME);
   }
 
   private static Manifest manifestOf(Path backup) {
@@ -378,11 +378,11 @@ class BackupIT {
     return restored(backup, asItIs -> {});
   }
 
-  private DataSource restored(Path backup, Loader.Settling settling) throws Exception {
+  private DataSource restored(Path backup, Loader.Amendment amendment) throws Exception {
     DataSource target = newDatabase();
     try (Archive archive = Archive.open(backup)) {
       archive.verify();
-      new Loader(archive, target).load(settling);
+      new Loader(archive, target).load(amendment);
     }
     return target;
   }

@@ -137,7 +137,7 @@ final class ControlUpgradeIT {
         assertThat(count).isEqualTo(expected.path("events").asInt());
         assertThat(id).isEqualTo(last.path("id").asText());
       }
-      Manifest now = new Taking(source).write(directory.resolve("now.backup"), TIME.now());
+      Manifest now = new BackupWriter(source).write(directory.resolve("now.backup"), TIME.now());
       assertThat(now.tables()).isEqualTo(before.manifest().tables());
       assertThat(now.ends()).isEqualTo(before.manifest().ends());
       server.stop(StopMode.FAST);

@@ -31,7 +31,7 @@ final class RestoreIT {
       try (ControlServer control =
           ControlServer.open(Start.settings(data, environment), environment.time())) {
         Manifest again =
-            new Taking(control.dataSource())
+            new BackupWriter(control.dataSource())
                 .write(directory.resolve("again.backup"), environment.time().now());
         assertThat(again.events()).isGreaterThan(archive.manifest().events());
       }

@@ -14,10 +14,10 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 
 /** Writes a control database into a file, all of it as of one moment, while it is in use. */
-final class Taking {
+final class BackupWriter {
   private final DataSource control;
 
-  Taking(DataSource control) {
+  BackupWriter(DataSource control) {
     this.control = control;
   }
 

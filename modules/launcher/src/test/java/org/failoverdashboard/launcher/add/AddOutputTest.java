@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ReportTest {
+class AddOutputTest {
   private static final Target TARGET = Target.of("db1:5433");
   private static final String SWITCHED_OFF =
       "{'check':'automatic-failover-off','severity':'FORBIDS_FAILOVER','node':null,"
@@ -29,7 +29,7 @@ class ReportTest {
 
   private static String report(String ready, String findings, String explained)
       throws JsonProcessingException {
-    return Report.of(
+    return AddOutput.of(
         "billing",
         json("{'ready':" + ready + ",'findings':[" + findings + "]}"),
         json(explained),
@@ -88,7 +88,7 @@ class ReportTest {
     String nodes =
         "{'name':'billing-1','host':'10.1.0.4','port':5432},{'name':'billing-2','host':'10.2.0.4','port':5432}";
 
-    String lines = Report.haproxy(json("{'name':'billing','nodes':[" + nodes + "]}"));
+    String lines = AddOutput.haproxy(json("{'name':'billing','nodes':[" + nodes + "]}"));
 
     assertThat(Files.readString(Path.of("../../README.md")))
         .contains(lines.substring(lines.indexOf("  server")).indent(3));
@@ -97,9 +97,9 @@ class ReportTest {
   @Test
   void aRefusalIsToldFieldByField() throws JsonProcessingException {
     assertThat(
-            Report.refused(json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
+            AddOutput.refused(json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
         .isEqualTo("host is away");
-    assertThat(Report.refused(json("{'detail':'Not now.','errors':[]}"))).isEqualTo("Not now.");
+    assertThat(AddOutput.refused(json("{'detail':'Not now.','errors':[]}"))).isEqualTo("Not now.");
   }
 
   @ParameterizedTest

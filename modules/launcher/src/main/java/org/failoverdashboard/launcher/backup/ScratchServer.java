@@ -14,15 +14,16 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.launcher.Environment;
+import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A PostgreSQL server of its own, thrown away afterwards, in which a backup is tried out. */
-final class Scratch {
+final class ScratchServer {
   private static final String PASSWORD = "scratch";
 
-  private Scratch() {}
+  private ScratchServer() {}
 
   /** Restores the backup there, verifies its chain and replays its inventory. */
   static InventoryProof tryOut(Archive archive, Environment environment) {
@@ -43,7 +44,7 @@ final class Scratch {
       new Loader(archive, restored).load(asItIs -> {});
       return proof(restored);
     } catch (SQLException | IOException e) {
-      throw Failures.of("The backup cannot be restored", e);
+      throw new LauncherException("The backup cannot be restored: " + e.getMessage(), e);
     } finally {
       server.stop(StopMode.IMMEDIATE);
       remove(directory);

@@ -22,7 +22,7 @@ import org.failoverdashboard.regions.api.Time;
  * What a backup says of terms and primaries may be older than the truth, so nothing is done by
  * itself on any cluster of a restored database until an operator resumes it.
  */
-final class Pausing implements Loader.Settling {
+final class RestorePause implements Loader.Amendment {
   /** Whoever restores stands at the machine. */
   private static final Actor BY = Actor.person("./failover restore");
 
@@ -77,7 +77,7 @@ final class Pausing implements Loader.Settling {
   private final Time time;
   private final List<DomainEvent> events = new ArrayList<>();
 
-  Pausing(Manifest manifest, Ids ids, Time time) {
+  RestorePause(Manifest manifest, Ids ids, Time time) {
     this.manifest = manifest;
     this.ids = ids;
     this.time = time;
@@ -89,7 +89,7 @@ final class Pausing implements Loader.Settling {
    * tables are as old as the backup.
    */
   @Override
-  public void settle(Connection connection) throws SQLException {
+  public void amend(Connection connection) throws SQLException {
     // As fine as the database keeps it: the events say when each pause began.
     Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
     OffsetDateTime now = at.atOffset(ZoneOffset.UTC);

@@ -12,10 +12,10 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Route;
 
 /** Who is told of what. Where no route fits all are told: silence is nobody's default. */
-public record Routing(List<Route> routes) {
+public record RouteTable(List<Route> routes) {
   private static final Duration REMINDED = Duration.ofHours(4);
 
-  public Routing {
+  public RouteTable {
     routes = List.copyOf(routes);
   }
 
@@ -23,8 +23,8 @@ public record Routing(List<Route> routes) {
    * @param channels the names of all there are: a route that names only others leads nowhere, and
    *     does not count
    */
-  public static Routing among(Set<String> channels, List<Route> routes) {
-    return new Routing(
+  public static RouteTable among(Set<String> channels, List<Route> routes) {
+    return new RouteTable(
         routes.stream()
             .filter(route ->
                 route.channels().isEmpty()

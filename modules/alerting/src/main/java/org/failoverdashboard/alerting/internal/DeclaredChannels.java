@@ -29,7 +29,7 @@ import org.failoverdashboard.regions.api.InventoryChange.What;
 import org.jspecify.annotations.Nullable;
 
 /** Channels and routes of a document, by the same checks as those of a page or of REST. */
-final class DeclaredAlerting implements DeclaredBeside {
+final class DeclaredChannels implements DeclaredBeside {
   private static final String PLACE = "alerting.";
 
   /** A channel as it is to be. */
@@ -73,7 +73,7 @@ final class DeclaredAlerting implements DeclaredBeside {
   private final ChannelRows rows;
   private final StoredChannels channels;
 
-  DeclaredAlerting(
+  DeclaredChannels(
       AlertingForm form,
       boolean prune,
       Transactions transactions,

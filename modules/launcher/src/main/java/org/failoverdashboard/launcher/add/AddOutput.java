@@ -11,13 +11,13 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 
 /** What the program answers, as somebody at a terminal reads and copies it. */
-final class Report {
+final class AddOutput {
   private static final String SWITCHED_OFF = "automatic-failover-off";
   private static final String LOSS = "loss-not-allowed";
   private static final Set<String> LOST =
       Set.of(Diagnosis.Kind.PRIMARY_DEAD.name(), Diagnosis.Kind.PRIMARY_UNREACHABLE.name());
 
-  private Report() {}
+  private AddOutput() {}
 
   static String found(JsonNode answer) {
     JsonNode cluster = answer.path("cluster");
@@ -93,7 +93,7 @@ final class Report {
       return cluster
           + " is watched, and its servers were not asked yet. Run this again in a minute.";
     }
-    Stream<String> findings = readiness.path("findings").valueStream().map(Report::finding);
+    Stream<String> findings = readiness.path("findings").valueStream().map(AddOutput::finding);
     return Stream.concat(findings, Stream.of(conclusion(cluster, readiness, explained, target)))
         .collect(Collectors.joining("\n\n"));
   }
