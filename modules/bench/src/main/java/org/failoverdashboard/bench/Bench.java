@@ -24,16 +24,17 @@ public final class Bench {
 
   private static void run(List<String> arguments, Environment environment) {
     String name = arguments.isEmpty() ? "" : arguments.getFirst();
+    List<String> options = arguments.stream().skip(1).toList();
     switch (name) {
-      case "failover" -> FailoverBench.run(arguments.subList(1, arguments.size()), environment);
-      case "floor" -> FloorBench.run(arguments.subList(1, arguments.size()), environment);
-      case "region" -> RegionBench.run(arguments.subList(1, arguments.size()), environment);
-      case "start" -> StartBench.run(arguments.subList(1, arguments.size()), environment);
-      case "live" -> LiveBench.run(arguments.subList(1, arguments.size()), environment);
-      case "access" -> AccessBench.run(arguments.subList(1, arguments.size()), environment);
-      case "history" -> HistoryBench.run(arguments.subList(1, arguments.size()), environment);
-      case "alerts" -> AlertsBench.run(arguments.subList(1, arguments.size()), environment);
-      case "soak" -> SoakBench.run(arguments.subList(1, arguments.size()), environment);
+      case "failover" -> FailoverBench.run(options, environment);
+      case "floor" -> FloorBench.run(options, environment);
+      case "region" -> RegionBench.run(options, environment);
+      case "start" -> StartBench.run(options, environment);
+      case "live" -> LiveBench.run(options, environment);
+      case "access" -> AccessBench.run(options, environment);
+      case "history" -> HistoryBench.run(options, environment);
+      case "alerts" -> AlertsBench.run(options, environment);
+      case "soak" -> SoakBench.run(options, environment);
       default ->
           throw new LauncherException(
               "There is no benchmark '"

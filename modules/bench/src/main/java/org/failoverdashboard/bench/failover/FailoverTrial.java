@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -180,5 +181,35 @@ final class FailoverTrial {
     }
     throw new LauncherException(
         "Waited " + LIMIT.toSeconds() + " s in vain for " + what + ": " + system.status(cluster));
+  }
+
+  /**
+   * Whether two nodes ever accepted writes at once: commits that the old primary acknowledged after
+   * another node had acknowledged its first.
+   *
+   * @param commits what was acknowledged to any client since the old primary was struck
+   * @param oldPrimary its name
+   */
+  record LateCommits(List<AcknowledgedCommit> commits, String oldPrimary) {
+
+    /** How many there are; zero means that the two never overlapped. */
+    int count() {
+      OptionalLong first = firstElsewhere();
+      if (first.isEmpty()) {
+        return 0;
+      }
+      return Math.toIntExact(
+          commits.stream()
+              .filter(row -> row.node().equals(oldPrimary))
+              .filter(row -> row.nanoTime() - first.getAsLong() > 0)
+              .count());
+    }
+
+    private OptionalLong firstElsewhere() {
+      return commits.stream()
+          .filter(row -> !row.node().equals(oldPrimary))
+          .mapToLong(AcknowledgedCommit::nanoTime)
+          .reduce((one, other) -> one - other <= 0 ? one : other);
+    }
   }
 }

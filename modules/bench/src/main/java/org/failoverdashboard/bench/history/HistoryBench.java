@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.history.AuditTrial.AuditResult;
 import org.failoverdashboard.bench.kills.KillsResult;
 import org.failoverdashboard.bench.kills.ProgramKills;
 import org.failoverdashboard.embedded.DiskSpace;

@@ -22,7 +22,7 @@ record HistoryResult(
     int days,
     double rollUpMs,
     double verifyMs,
-    List<Reading> reads) {
+    List<ReadTimes> reads) {
   private static final double EVENTS_A_SECOND = 5_000;
   private static final double SAMPLES_A_SECOND = 50_000;
   static final double PAGE_MS = 10;
@@ -49,10 +49,10 @@ record HistoryResult(
 
   /** How long a kind of reading took, in ms. */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-  record Reading(String what, int times, double medianMs, double p95Ms, double maxMs) {
-    static Reading of(String what, double[] times) {
+  record ReadTimes(String what, int times, double medianMs, double p95Ms, double maxMs) {
+    static ReadTimes of(String what, double[] times) {
       double[] sorted = Arrays.stream(times).sorted().toArray();
-      return new Reading(
+      return new ReadTimes(
           what,
           sorted.length,
           FailoverResult.percentile(sorted, 0.5),
@@ -93,10 +93,10 @@ record HistoryResult(
     return table.toString();
   }
 
-  static String table(List<Reading> reads) {
+  static String table(List<ReadTimes> reads) {
     StringBuilder table = new StringBuilder();
     table.append("%-34s %8s %8s %8s%n".formatted("ms", "median", "p95", "max"));
-    for (Reading read : reads) {
+    for (ReadTimes read : reads) {
       table.append(
           "%-34s %8.1f %8.1f %8.1f%n"
               .formatted(read.what(), read.medianMs(), read.p95Ms(), read.maxMs()));

@@ -87,7 +87,7 @@ final class HistoryTrial {
     environment
         .console()
         .step("Filling in " + days + " days of minutes and hours", () -> fill.sums(days));
-    List<HistoryResult.Reading> readings = readings(days);
+    List<HistoryResult.ReadTimes> readings = readings(days);
     long began = environment.time().nanoTime();
     ChainReport chain = StandaloneHistory.verify(control, null);
     double verifyMs = ms(began);
@@ -167,7 +167,7 @@ final class HistoryTrial {
     return buckets == 0 ? 0 : ms(began) / buckets;
   }
 
-  private List<HistoryResult.Reading> readings(int days) throws SQLException {
+  private List<HistoryResult.ReadTimes> readings(int days) throws SQLException {
     sql.execute("analyze event; analyze sample");
     List<NodeId> charted = charted();
     Instant end = begin.plusSeconds(second);
@@ -195,14 +195,14 @@ final class HistoryTrial {
     }
   }
 
-  private HistoryResult.Reading reading(String what, Work work) throws SQLException {
+  private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
     double[] times = new double[READS];
     for (int i = 0; i < READS; i++) {
       long began = environment.time().nanoTime();
       work.run();
       times[i] = ms(began);
     }
-    return HistoryResult.Reading.of(what, times);
+    return HistoryResult.ReadTimes.of(what, times);
   }
 
   static String chartOf(int days) {

@@ -80,7 +80,7 @@ final class ReportTrial {
     }
   }
 
-  HistoryResult.Reading read() {
+  HistoryResult.ReadTimes read() {
     double[] times = new double[INCIDENTS];
     for (int i = 0; i < INCIDENTS; i++) {
       long began = environment.time().nanoTime();
@@ -95,7 +95,7 @@ final class ReportTrial {
         throw new LauncherException("A report lacks what it should tell.");
       }
     }
-    return HistoryResult.Reading.of(AuditTrial.REPORT, times);
+    return HistoryResult.ReadTimes.of(AuditTrial.REPORT, times);
   }
 
   private List<DomainEvent> events(UUID incident, Instant at) {

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.ResultFile;
+import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
@@ -82,7 +84,7 @@ public final class AccessBench {
 
   private void beside(Program program, String begun, String what, RestLoad asking) {
     try (SlowSenders senders = SlowSenders.open(program.uri(), connections, begun, A_BYTE_EACH)) {
-      Spread spread = asking.ask(PATHS, PER_SECOND, length);
+      Histogram spread = asking.ask(PATHS, PER_SECOND, length);
       figures.times(PART, "beside " + connections + " slow " + what, spread, 0.95, P95_MS);
       figures.state(PART, "slow " + what + " that were ended meanwhile", senders.ended(), "");
     }

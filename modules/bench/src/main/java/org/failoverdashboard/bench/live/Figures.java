@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.failoverdashboard.bench.Histogram;
+import org.failoverdashboard.bench.live.LiveBench.Part;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code bench live} measured, in its order. It is used by one thread. */
@@ -34,7 +36,7 @@ final class Figures {
   }
 
   /** The percentiles of some times, in ms; the 99th, or the 95th, is asked to be at most that. */
-  void times(String part, String what, Spread spread, double asked, double atMostMs) {
+  void times(String part, String what, Histogram spread, double asked, double atMostMs) {
     state(part, what + ", median", spread.ms(0.5), "ms");
     ask(part, what + ", p" + Math.round(asked * 100), spread.ms(asked), "ms", atMostMs);
     state(part, what + ", worst", spread.ms(1), "ms");

@@ -2,8 +2,12 @@ package org.failoverdashboard.bench.live;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.launcher.Arguments;
@@ -127,8 +131,40 @@ public final class LiveBench {
       case PUSH -> PushPart.measure(stage, settings, figures);
       case PAUSED -> PausedPart.measure(stage, settings, figures);
       case REST -> RestPart.measure(stage, settings, figures);
-      case MANY -> ManyPart.measure(stage, settings, figures);
+      case MANY -> PushPart.measureMany(stage, settings, figures);
       case TWO -> TwoPart.measure(stage, settings, figures);
+    }
+  }
+
+  /** What {@code --part} names; in the order in which they are measured. */
+  enum Part {
+    PUSH,
+    PAUSED,
+    REST,
+    PROBES,
+    MANY,
+    TWO;
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Those named, with commas between, in the order of measuring. */
+    static List<Part> of(String words) {
+      List<String> wanted = List.of(words.split(",", -1));
+      wanted.stream()
+          .filter(word -> Stream.of(values()).noneMatch(part -> part.word().equals(word)))
+          .findFirst()
+          .ifPresent(unknown -> {
+            throw new LauncherException(
+                "There is no part '" + unknown + "'; there are: " + all() + ".");
+          });
+      return Stream.of(values()).filter(part -> wanted.contains(part.word())).toList();
+    }
+
+    /** All words, with commas between. */
+    static String all() {
+      return Arrays.stream(values()).map(Part::word).collect(Collectors.joining(","));
     }
   }
 }

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.failoverdashboard.bench.browsers.Browsers;
+import org.failoverdashboard.bench.browsers.FrameCounts;
+import org.failoverdashboard.bench.browsers.PushMessage;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 

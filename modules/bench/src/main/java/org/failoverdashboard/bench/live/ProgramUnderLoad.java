@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.bench.servers.StateChanges;

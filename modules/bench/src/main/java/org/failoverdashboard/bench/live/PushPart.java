@@ -1,18 +1,25 @@
 package org.failoverdashboard.bench.live;
 
 import java.time.Duration;
+import org.failoverdashboard.bench.browsers.Browsers;
+import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
-/** Many regions, a thousand browsers, a hundred changes a second. */
+/** The parts push and many: how fast changes reach browsers, and what that costs. */
 final class PushPart {
   private static final double P99_MS = 40;
 
   /** So long the program goes on compiling what it does here. */
   private static final Duration WARM_UP = Duration.ofSeconds(150);
 
+  private static final double MANY_P99_MS = 250;
+  private static final double KB_PER_SESSION = 20;
+  private static final Duration MANY_WARM_UP = Duration.ofSeconds(30);
+
   private PushPart() {}
 
+  /** Many regions, a thousand browsers, a hundred changes a second. */
   static void measure(ProgramUnderLoad stage, LiveBench.Settings settings, Figures figures) {
     Program program = stage.first();
     Vitals vitals = stage.vitals(program);
@@ -33,8 +40,33 @@ final class PushPart {
     }
   }
 
+  /** Ten thousand browsers, ten changes a second. */
+  static void measureMany(ProgramUnderLoad stage, LiveBench.Settings settings, Figures figures) {
+    Program program = stage.first();
+    Vitals vitals = stage.vitals(program);
+    long before = vitals.liveHeapKb();
+    try (Browsers crowd = new Browsers(stage.door(program), stage.environment())) {
+      crowd.open(settings.many());
+      stage.environment().pause(MANY_WARM_UP);
+      double each = (vitals.liveHeapKb() - before) / (double) settings.many();
+      figures.ask("many", "heap per session", each, "KB", KB_PER_SESSION);
+      try (StateChanges changes = stage.fewChanges()) {
+        stage.environment().pause(MANY_WARM_UP);
+        crowd.restart();
+        Vitals.Moment begun = vitals.now();
+        stage.environment().pause(settings.length());
+        double cpu = vitals.cpuSince(begun);
+        FrameCounts tally = crowd.restart();
+        tell(figures, "many", tally, settings.many(), settings.length(), MANY_P99_MS);
+        figures.state("many", "processor time of the program", cpu, "%");
+        figures.state("many", "memory of the program", vitals.residentMb(), "MB");
+        figures.none("many", "sessions that the program ended", crowd.closed());
+      }
+    }
+  }
+
   /** What a crowd received, the same for every part that pushes. */
-  static void tell(
+  private static void tell(
       Figures figures,
       String part,
       FrameCounts tally,

@@ -11,6 +11,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.Histogram;
+import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.launcher.Environment;
 
 /**
@@ -46,7 +48,7 @@ final class RestLoad {
    * Asks for one path after the other, so often and for so long. A time begins when its request was
    * due, also where that had to wait because no connection was free.
    */
-  Spread ask(List<String> paths, int perSecond, Duration length) {
+  Histogram ask(List<String> paths, int perSecond, Duration length) {
     Plan plan =
         new Plan(
             paths,
@@ -54,7 +56,7 @@ final class RestLoad {
             length.toSeconds() * perSecond,
             environment.time().nanoTime() + BEGINNING_NANOS,
             new AtomicLong());
-    Spread all = new Spread();
+    Histogram all = new Histogram();
     try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
       Stream.generate(() -> CompletableFuture.supplyAsync(() -> follow(plan), threads))
           .limit(CONNECTIONS)
@@ -82,8 +84,8 @@ final class RestLoad {
   }
 
   /** Takes one request after the other, until none is left. */
-  private Spread follow(Plan plan) {
-    Spread spread = new Spread();
+  private Histogram follow(Plan plan) {
+    Histogram spread = new Histogram();
     for (long i = plan.next.getAndIncrement(); i < plan.count; i = plan.next.getAndIncrement()) {
       awaitMoment(plan.due(i));
       if (!isAnswered(plan.path(i))) {

@@ -3,6 +3,7 @@ package org.failoverdashboard.bench.live;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.bench.Histogram;
 
 /** How fast regions are answered, all of them and one. */
 final class RestPart {
@@ -32,9 +33,9 @@ final class RestPart {
     asking.ask(one, WARM_UP_PER_SECOND, WARM_UP);
     asking.ask(one, ONE_PER_SECOND, WARM_UP);
     asking.ask(all, ALL_PER_SECOND, WARM_UP);
-    Spread alls = asking.ask(all, ALL_PER_SECOND, LENGTH);
+    Histogram alls = asking.ask(all, ALL_PER_SECOND, LENGTH);
     figures.times("rest", "all regions", alls, 0.95, ALL_P95_MS);
-    Spread ones = asking.ask(one, ONE_PER_SECOND, LENGTH);
+    Histogram ones = asking.ask(one, ONE_PER_SECOND, LENGTH);
     figures.times("rest", "one region, at 500 a second", ones, 0.95, ONE_P95_MS);
     figures.none("rest", "requests not answered with 200", asking.refused());
   }

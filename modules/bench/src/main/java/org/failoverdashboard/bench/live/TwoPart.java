@@ -7,6 +7,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.bench.Histogram;
+import org.failoverdashboard.bench.browsers.Browsers;
+import org.failoverdashboard.bench.browsers.PushMessage;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
@@ -69,7 +72,7 @@ final class TwoPart {
   }
 
   private void tell(Figures figures, Duration length) {
-    Spread latency = new Spread();
+    Histogram latency = new Histogram();
     long unmatched = 0;
     for (Told one : told) {
       OptionalLong commit =

@@ -3,7 +3,7 @@
  *
  * <p>{@link org.failoverdashboard.bench.live.ProgramUnderLoad} is what runs, {@link
  * org.failoverdashboard.bench.servers.NodeServers} are what it watches, {@link
- * org.failoverdashboard.bench.live.Browsers} are the browsers, and each {@link
- * org.failoverdashboard.bench.live.Part} measures some of the figures.
+ * org.failoverdashboard.bench.browsers.Browsers} are the browsers, and each {@link
+ * org.failoverdashboard.bench.live.LiveBench.Part} measures some of the figures.
  */
 package org.failoverdashboard.bench.live;

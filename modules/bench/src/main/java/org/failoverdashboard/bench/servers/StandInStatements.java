@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.failoverdashboard.bench.servers.ServerMessages.Formats;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,7 @@ package org.failoverdashboard.bench.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.failoverdashboard.bench.failover.FailoverTrial.LateCommits;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.junit.jupiter.api.Test;
 

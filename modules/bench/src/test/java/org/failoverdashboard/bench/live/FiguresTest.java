@@ -2,6 +2,7 @@ package org.failoverdashboard.bench.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.failoverdashboard.bench.Histogram;
 import org.junit.jupiter.api.Test;
 
 class FiguresTest {
@@ -21,7 +22,7 @@ class FiguresTest {
 
   @Test
   void whatCouldNotBeMeasuredIsNotMet() {
-    figures.times("two", "received", new Spread(), 0.99, 60);
+    figures.times("two", "received", new Histogram(), 0.99, 60);
 
     assertThat(figures.table()).contains("MISSED");
   }

@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -16,7 +16,7 @@ import java.util.Set;
  * @param atMicros when what it tells was committed in the instance, in µs since 1970
  * @param body all of it
  */
-record PushMessage(String type, long seq, long atMicros, JsonNode body) {
+public record PushMessage(String type, long seq, long atMicros, JsonNode body) {
   private static final Set<String> UNNUMBERED = Set.of("pulse", "numbers", "resumed", "part");
   private static final JsonMapper JSON = new JsonMapper();
 

@@ -1,17 +1,19 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
+
+import org.failoverdashboard.bench.Histogram;
 
 /**
  * What some listeners received in a while. It is counted by one thread, and read by another once it
  * was handed over.
  */
-final class FrameCounts {
-  final Spread latency = new Spread();
-  long frames;
-  long bytes;
-  long changes;
+public final class FrameCounts {
+  public final Histogram latency = new Histogram();
+  public long frames;
+  public long bytes;
+  public long changes;
   long numbers;
-  long lost;
-  long disordered;
+  public long lost;
+  public long disordered;
 
   void add(FrameCounts other) {
     latency.add(other.latency);

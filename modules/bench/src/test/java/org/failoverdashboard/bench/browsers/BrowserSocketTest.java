@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,13 +10,13 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ListenerTest {
+class BrowserSocketTest {
   private static final String AT = "\"at\":\"2026-11-24T22:00:00.123456Z\"";
 
-  private final Loop loop = Loop.start("test", new SystemTime());
-  private final Listener listener = new Listener(loop, SocketChannel.open(), null);
+  private final SocketLoop loop = SocketLoop.start("test", new SystemTime());
+  private final BrowserSocket listener = new BrowserSocket(loop, SocketChannel.open(), null);
 
-  ListenerTest() throws IOException {}
+  BrowserSocketTest() throws IOException {}
 
   @AfterEach
   void end() throws IOException {

@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.Time;
 /**
  * One thread that reads for many listeners, so that the listeners cost little beside the program.
  */
-final class Loop implements AutoCloseable {
+final class SocketLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 18;
 
   /**
@@ -34,14 +34,14 @@ final class Loop implements AutoCloseable {
   private FrameCounts tally = new FrameCounts();
   private long nowMicros;
 
-  private Loop(Selector selector, Time time) {
+  private SocketLoop(Selector selector, Time time) {
     this.selector = selector;
     this.time = time;
   }
 
-  static Loop start(String name, Time time) {
+  static SocketLoop start(String name, Time time) {
     try {
-      Loop loop = new Loop(Selector.open(), time);
+      SocketLoop loop = new SocketLoop(Selector.open(), time);
       Thread.ofPlatform().daemon().name(name).start(loop::run);
       return loop;
     } catch (IOException e) {
@@ -77,7 +77,7 @@ final class Loop implements AutoCloseable {
     return counted;
   }
 
-  void add(Listener listener, ByteBuffer begun) {
+  void add(BrowserSocket listener, ByteBuffer begun) {
     order(() -> {
       try {
         listener.channel().configureBlocking(false);
@@ -91,7 +91,7 @@ final class Loop implements AutoCloseable {
   }
 
   /** From now on it reads nothing, as a suspended browser; or it reads again. */
-  void reads(Listener listener, boolean reads) {
+  void reads(BrowserSocket listener, boolean reads) {
     order(() -> {
       SelectionKey key = listener.channel().keyFor(selector);
       if (key != null && key.isValid()) {
@@ -122,7 +122,7 @@ final class Loop implements AutoCloseable {
   }
 
   private void read(SelectionKey key) {
-    Listener listener = (Listener) key.attachment();
+    BrowserSocket listener = (BrowserSocket) key.attachment();
     try {
       buffer.clear();
       int count = listener.channel().read(buffer);

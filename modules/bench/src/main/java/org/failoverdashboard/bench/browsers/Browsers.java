@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,37 +20,37 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.jspecify.annotations.Nullable;
 
 /** Many browsers with an open WebSocket each, in this JVM. */
-final class Browsers implements AutoCloseable {
+public final class Browsers implements AutoCloseable {
   private static final int LOOPS = 2;
   private static final int OPENED_AT_ONCE = 16;
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private final BrowserSession door;
   private final Environment environment;
-  private final List<Loop> loops = new ArrayList<>();
+  private final List<SocketLoop> loops = new ArrayList<>();
 
   /** Of those that are read in full: it takes long enough for others to wait behind it. */
-  private final Loop readers;
+  private final SocketLoop readers;
 
-  private final List<Listener> listeners = new ArrayList<>();
+  private final List<BrowserSocket> listeners = new ArrayList<>();
   private int next;
 
-  Browsers(BrowserSession door, Environment environment) {
+  public Browsers(BrowserSession door, Environment environment) {
     this.door = door;
     this.environment = environment;
     for (int i = 0; i < LOOPS; i++) {
-      loops.add(Loop.start("browsers-" + i, environment.time()));
+      loops.add(SocketLoop.start("browsers-" + i, environment.time()));
     }
-    readers = Loop.start("readers", environment.time());
+    readers = SocketLoop.start("readers", environment.time());
   }
 
   /** Opens that many and waits until each got its snapshot. */
-  void open(int count) {
-    List<CompletableFuture<Listener>> opening = new ArrayList<>();
+  public void open(int count) {
+    List<CompletableFuture<BrowserSocket>> opening = new ArrayList<>();
     try (ExecutorService threads =
         Executors.newFixedThreadPool(OPENED_AT_ONCE, Thread.ofVirtual().factory())) {
       for (int i = 0; i < count; i++) {
-        Loop loop = loops.get(next++ % LOOPS);
+        SocketLoop loop = loops.get(next++ % LOOPS);
         opening.add(CompletableFuture.supplyAsync(() -> open(loop, null, 0), threads));
       }
     }
@@ -64,31 +64,31 @@ final class Browsers implements AutoCloseable {
    * @param reader is told of every message and when it came, in µs since 1970; on another thread
    * @param receiveBuffer of its socket in bytes; 0 for what the system gives
    */
-  Member openOne(BiConsumer<PushMessage, Long> reader, int receiveBuffer) {
-    Listener listener = open(readers, reader, receiveBuffer);
+  public Member openOne(BiConsumer<PushMessage, Long> reader, int receiveBuffer) {
+    BrowserSocket listener = open(readers, reader, receiveBuffer);
     listeners.add(listener);
     awaitJoined();
     return new Member(listener, readers);
   }
 
   /** One of them that can be told not to read. */
-  record Member(Listener listener, Loop loop) {
-    void reads(boolean reads) {
+  public record Member(BrowserSocket listener, SocketLoop loop) {
+    public void reads(boolean reads) {
       loop.reads(listener, reads);
     }
   }
 
   /** What all that {@link #open} has opened received since the last call. */
-  FrameCounts restart() {
-    List<CompletableFuture<FrameCounts>> tallies = loops.stream().map(Loop::restart).toList();
+  public FrameCounts restart() {
+    List<CompletableFuture<FrameCounts>> tallies = loops.stream().map(SocketLoop::restart).toList();
     FrameCounts all = new FrameCounts();
     tallies.forEach(tally -> all.add(tally.join()));
     return all;
   }
 
   /** How many the server has ended. */
-  long closed() {
-    return listeners.stream().filter(Listener::isClosed).count();
+  public long closed() {
+    return listeners.stream().filter(BrowserSocket::isClosed).count();
   }
 
   private void awaitJoined() {
@@ -102,7 +102,7 @@ final class Browsers implements AutoCloseable {
     if (closed() > 0) {
       String why =
           listeners.stream()
-              .map(Listener::whyClosed)
+              .map(BrowserSocket::whyClosed)
               .filter(Objects::nonNull)
               .distinct()
               .collect(Collectors.joining(", "));
@@ -111,8 +111,8 @@ final class Browsers implements AutoCloseable {
     }
   }
 
-  private Listener open(
-      Loop loop, @Nullable BiConsumer<PushMessage, Long> reader, int receiveBuffer) {
+  private BrowserSocket open(
+      SocketLoop loop, @Nullable BiConsumer<PushMessage, Long> reader, int receiveBuffer) {
     try {
       SocketChannel channel = SocketChannel.open();
       if (receiveBuffer > 0) {
@@ -122,7 +122,7 @@ final class Browsers implements AutoCloseable {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.write(ByteBuffer.wrap(handshake().getBytes(StandardCharsets.US_ASCII)));
       ByteBuffer begun = answer(channel);
-      Listener listener = new Listener(loop, channel, reader);
+      BrowserSocket listener = new BrowserSocket(loop, channel, reader);
       loop.add(listener, begun);
       return listener;
     } catch (IOException e) {
@@ -165,7 +165,7 @@ final class Browsers implements AutoCloseable {
 
   @Override
   public void close() {
-    loops.forEach(Loop::close);
+    loops.forEach(SocketLoop::close);
     readers.close();
   }
 }

@@ -1,11 +1,11 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class SpreadTest {
-  private final Spread spread = new Spread();
+class HistogramTest {
+  private final Histogram spread = new Histogram();
 
   @Test
   void aPercentileIsTheTenthInWhichItsTimeLies() {
@@ -20,7 +20,7 @@ class SpreadTest {
 
   @Test
   void timesOfTwoAddUpAndNothingIsLeftOut() {
-    Spread other = new Spread();
+    Histogram other = new Histogram();
     spread.record(-5);
     other.record(3_600_000_000L);
 

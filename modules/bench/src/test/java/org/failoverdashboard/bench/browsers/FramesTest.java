@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,10 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench;
 
 /**
  * How times are spread, to a tenth of a millisecond. Longer ones than {@value #LONGEST_MS} ms count
  * as that. It is used by one thread at a time.
  */
-final class Spread {
+public final class Histogram {
   private static final int LONGEST_MS = 30_000;
   private static final int PER_MS = 10;
   private static final int MICROS = 1_000 / PER_MS;
@@ -12,19 +12,19 @@ final class Spread {
   private final int[] counts = new int[LONGEST_MS * PER_MS + 1];
   private long total;
 
-  void record(long micros) {
+  public void record(long micros) {
     counts[(int) Math.clamp(micros / MICROS, 0, counts.length - 1)]++;
     total++;
   }
 
-  void add(Spread other) {
+  public void add(Histogram other) {
     for (int i = 0; i < counts.length; i++) {
       counts[i] += other.counts[i];
     }
     total += other.total;
   }
 
-  long total() {
+  public long total() {
     return total;
   }
 
@@ -33,7 +33,7 @@ final class Spread {
    *
    * @return NaN when there is none
    */
-  double ms(double share) {
+  public double ms(double share) {
     long wanted = Math.max(1, (long) Math.ceil(share * total));
     long seen = 0;
     for (int i = 0; i < counts.length; i++) {

@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One browser's WebSocket. It is used by the thread of its {@link Loop} only. */
-final class Listener implements Frames.Sink {
-  private final Loop loop;
+/** One browser's WebSocket. It is used by the thread of its {@link SocketLoop} only. */
+final class BrowserSocket implements Frames.Sink {
+  private final SocketLoop loop;
   private final SocketChannel channel;
   private final Frames frames = new Frames(this);
 
@@ -24,7 +24,7 @@ final class Listener implements Frames.Sink {
   private volatile boolean joined;
   private volatile @Nullable String closed;
 
-  Listener(Loop loop, SocketChannel channel, @Nullable BiConsumer<PushMessage, Long> reader) {
+  BrowserSocket(SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<PushMessage, Long> reader) {
     this.loop = loop;
     this.channel = channel;
     this.reader = reader;

@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

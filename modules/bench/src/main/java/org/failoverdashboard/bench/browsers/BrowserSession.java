@@ -1,4 +1,4 @@
-package org.failoverdashboard.bench.live;
+package org.failoverdashboard.bench.browsers;
 
 import java.io.IOException;
 import java.net.URI;
@@ -20,12 +20,12 @@ import org.failoverdashboard.launcher.LauncherException;
  * @param program where it answers
  * @param cookie name and value
  */
-record BrowserSession(URI program, String cookie) {
+public record BrowserSession(URI program, String cookie) {
 
   /** A script of the page adds it to the form when that is sent. */
   private static final Pattern SENT_NONCE = Pattern.compile("PrimeFaces.csp.init\\('([^']*)'\\)");
 
-  static BrowserSession signIn(URI program, String password) {
+  public static BrowserSession signIn(URI program, String password) {
     URI page = program.resolve("/login.xhtml");
     try (HttpClient http = HttpClient.newHttpClient()) {
       HttpResponse<String> shown =

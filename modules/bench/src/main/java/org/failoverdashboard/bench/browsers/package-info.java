@@ -1,0 +1,2 @@
+/** Stand-ins for browsers: thousands of WebSockets, read by a few threads. */
+package org.failoverdashboard.bench.browsers;
