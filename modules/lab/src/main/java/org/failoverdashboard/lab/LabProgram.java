@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.control.ControlFile;
@@ -49,6 +50,12 @@ public final class LabProgram implements AutoCloseable {
       boolean quickStart) {
     public Options {
       environment = Map.copyOf(environment);
+    }
+
+    /** The program as people run it, on ports that nobody has: for benchmarks. */
+    public static Options onFreePorts(Path repository, Path directory) {
+      PortAllocator ports = PortAllocator.shared();
+      return new Options(repository, directory, ports.next(), ports.next(), Map.of(), false);
     }
   }
 

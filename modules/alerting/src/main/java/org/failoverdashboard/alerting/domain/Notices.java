@@ -35,7 +35,7 @@ import org.failoverdashboard.regions.api.Node;
  */
 public record Notices(
     List<Alert> alerts,
-    RouteTable routing,
+    RouteTable routeTable,
     List<Silence> silences,
     Set<String> doubtful,
     Instant now) {
@@ -170,7 +170,7 @@ public record Notices(
 
   /** What began together is also escalated together, and so is what a lost region held back. */
   private List<Alert> withNext(Channel channel, List<Alert> news, Predicate<Alert> together) {
-    Notices soon = new Notices(alerts, routing, silences, doubtful, now.plus(GATHERED));
+    Notices soon = new Notices(alerts, routeTable, silences, doubtful, now.plus(GATHERED));
     return alerts.stream()
         .filter(together)
         .filter(alert -> news.contains(alert) || soon.isNews(alert, channel))
@@ -242,7 +242,7 @@ public record Notices(
         && alert.acknowledged() == null
         && (alert.isOpen() || wasMissed(alert, channel))
         // What ended before it would have been escalated never was.
-        && routing.leads(alert, channel.name(), end(alert))
+        && routeTable.leads(alert, channel.name(), end(alert))
         && !isSilent(alert)
         && !isExplained(alert, channel)
         // It cannot be told that it does not hear.
@@ -258,7 +258,7 @@ public record Notices(
   }
 
   private boolean isToBeReminded(Alert alert, Channel channel) {
-    Duration pause = routing.reminder(alert, channel.name());
+    Duration pause = routeTable.reminder(alert, channel.name());
     return !toldTo(alert, channel).lastAt().plus(pause).isAfter(now);
   }
 

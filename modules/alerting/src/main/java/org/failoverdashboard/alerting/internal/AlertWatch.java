@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * and one of them is enough.
  */
 @ApplicationScoped
-class AlertWatch {
+public class AlertWatch {
   private static final Logger LOG = System.getLogger(AlertWatch.class.getName());
 
   /** A failover may be over between two looks. */

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
@@ -17,28 +16,17 @@ import org.failoverdashboard.alerting.api.Alerts;
 import org.failoverdashboard.alerting.api.Channels;
 import org.failoverdashboard.alerting.domain.AlertTable;
 import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.failover.api.Appointments;
-import org.failoverdashboard.failover.api.Approvals;
-import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.Observers;
-import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.failover.api.StormBrakeService;
-import org.failoverdashboard.history.api.charts.Charts;
-import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentNotes;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.RedisHealth;
 import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Authorities;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.EventStore;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Sealing;
 import org.failoverdashboard.regions.api.Time;
 
 /** Puts alerting together and offers it for injection. */
@@ -163,5 +151,4 @@ class AlertingBeans {
         ids,
         time);
   }
-
 }

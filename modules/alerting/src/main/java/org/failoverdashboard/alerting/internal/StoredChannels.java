@@ -312,7 +312,7 @@ final class StoredChannels implements Channels {
             List.of());
     return transactions.run(connection -> {
       List<String> names = rows.all(connection).stream().map(Channel::name).toList();
-      RouteTable routing = RouteTable.among(Set.copyOf(names), rows.routes(connection));
+      RouteTable routeTable = RouteTable.among(Set.copyOf(names), rows.routes(connection));
       if (row.id().equals(AlertTable.DATABASE_AWAY)) {
         // Whoever tells of it cannot ask for the routes.
         return names.stream().map(name -> new Hearer(name, 0)).toList();
@@ -323,7 +323,7 @@ final class StoredChannels implements Channels {
       }
       return names.stream()
           .flatMap(name ->
-              routing.patience(alert, name).stream()
+              routeTable.patience(alert, name).stream()
                   .map(patience -> new Hearer(name, Math.toIntExact(patience.toMinutes()))))
           .sorted(Comparator.comparing(Hearer::afterMinutes).thenComparing(Hearer::channel))
           .toList();

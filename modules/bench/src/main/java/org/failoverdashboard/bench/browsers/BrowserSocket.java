@@ -24,7 +24,8 @@ final class BrowserSocket implements Frames.Sink {
   private volatile boolean joined;
   private volatile @Nullable String closed;
 
-  BrowserSocket(SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<PushMessage, Long> reader) {
+  BrowserSocket(
+      SocketLoop loop, SocketChannel channel, @Nullable BiConsumer<PushMessage, Long> reader) {
     this.loop = loop;
     this.channel = channel;
     this.reader = reader;

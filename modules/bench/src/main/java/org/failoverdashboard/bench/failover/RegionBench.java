@@ -16,7 +16,6 @@ import java.util.function.BooleanSupplier;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.failover.RegionResult.Event;
 import org.failoverdashboard.bench.failover.RegionResult.Outage;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -76,7 +75,10 @@ public final class RegionBench {
   private void measure() {
     Path directory = StateDirectory.of(environment.repository(), "bench");
     StateDirectory.takeEmpty(directory, "A benchmark");
-    LabProgram system = LabProgram.starting(options(directory), environment.time());
+    LabProgram system =
+        LabProgram.starting(
+            LabProgram.Options.onFreePorts(environment.repository(), directory),
+            environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();
     console.step(
@@ -106,16 +108,6 @@ public final class RegionBench {
 
   private LabWriter writer(LabCluster cluster) {
     return LabWriter.start(cluster, WRITE_EVERY, PATIENCE, environment.time());
-  }
-
-  private LabProgram.Options options(Path directory) {
-    return new LabProgram.Options(
-        environment.repository(),
-        directory,
-        PortAllocator.shared().next(),
-        PortAllocator.shared().next(),
-        Map.of(),
-        false);
   }
 
   private void bringUp(LabProgram system, Path directory) {

@@ -156,7 +156,8 @@ final class AuditTrial {
    * @param indexBytes of all indexes of the audit
    */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
-  record AuditResult(long events, long audited, long indexBytes, List<HistoryResult.ReadTimes> reads) {
+  record AuditResult(
+      long events, long audited, long indexBytes, List<HistoryResult.ReadTimes> reads) {
 
     private static final double SEARCH_MS = 200;
     private static final double REPORT_MS = 300;

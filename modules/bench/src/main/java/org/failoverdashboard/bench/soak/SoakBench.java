@@ -11,7 +11,6 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.embedded.ChildProcess;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
@@ -64,7 +63,10 @@ public final class SoakBench {
   private void soak() {
     Path directory = StateDirectory.of(environment.repository(), "soak");
     StateDirectory.takeEmpty(directory, "A soak");
-    LabProgram system = LabProgram.starting(options(directory), environment.time());
+    LabProgram system =
+        LabProgram.starting(
+            LabProgram.Options.onFreePorts(environment.repository(), directory),
+            environment.time());
     Ending.closes("end-soak", system::close);
     Console console = environment.console();
     console.step("Starting the program and two clusters", () -> bringUp(system, directory));
@@ -77,16 +79,6 @@ public final class SoakBench {
       throw new LauncherException(
           "There were failovers though no server ever failed; seed " + settings.seed() + ".");
     }
-  }
-
-  private LabProgram.Options options(Path directory) {
-    return new LabProgram.Options(
-        environment.repository(),
-        directory,
-        PortAllocator.shared().next(),
-        PortAllocator.shared().next(),
-        Map.of(),
-        false);
   }
 
   private static void bringUp(LabProgram system, Path directory) {

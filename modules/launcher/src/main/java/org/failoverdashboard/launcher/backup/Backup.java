@@ -66,7 +66,9 @@ public final class Backup {
       Files.move(
           untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw new LauncherException("The backup is in " + untried + " and cannot be called " + file + ": " + e.getMessage(), e);
+      throw new LauncherException(
+          "The backup is in " + untried + " and cannot be called " + file + ": " + e.getMessage(),
+          e);
     }
   }
 

@@ -44,7 +44,8 @@ public final class ControlUpgrade {
         successor.keep();
       }
     } catch (SQLException | IOException e) {
-      throw new LauncherException("The control database cannot be upgraded, and stays as it was: " + e.getMessage(), e);
+      throw new LauncherException(
+          "The control database cannot be upgraded, and stays as it was: " + e.getMessage(), e);
     }
   }
 }

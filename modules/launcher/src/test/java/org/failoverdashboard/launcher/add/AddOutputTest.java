@@ -97,7 +97,8 @@ class AddOutputTest {
   @Test
   void aRefusalIsToldFieldByField() throws JsonProcessingException {
     assertThat(
-            AddOutput.refused(json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
+            AddOutput.refused(
+                json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
         .isEqualTo("host is away");
     assertThat(AddOutput.refused(json("{'detail':'Not now.','errors':[]}"))).isEqualTo("Not now.");
   }

@@ -173,8 +173,8 @@ class BackupIT {
 
   @Test
   void aRestoredDatabaseGoesOnWithEveryClusterPausedAndTellsSo() throws Exception {
-    RestorePause pause = pausing(manifest);
-    DataSource restored = restored(file, pausing);
+    RestorePause pause = pause(manifest);
+    DataSource restored = restored(file, pause);
     pause.tell(restored);
 
     assertThat(texts(restored, "select paused_reason from cluster where paused"))
@@ -213,9 +213,9 @@ class BackupIT {
                 'Moved by hand', null)\
         """);
     Path backup = directory.resolve("timed.backup");
-    RestorePause pause = pausing(new BackupWriter(source).write(backup, NOW));
+    RestorePause pause = pause(new BackupWriter(source).write(backup, NOW));
 
-    DataSource restored = restored(backup, pausing);
+    DataSource restored = restored(backup, pause);
     pause.tell(restored);
 
     assertThat(texts(restored, "select name from cluster where paused and paused_until is null"))
@@ -328,8 +328,8 @@ class BackupIT {
     Path releases = Path.of(System.getProperty("failover.repository", "../.."));
     Path earlier = releases.resolve("db-migrations/src/test/releases/87f18fa/history.backup");
     Manifest of = manifestOf(earlier);
-    RestorePause pause = pausing(of);
-    DataSource restored = restored(earlier, pausing);
+    RestorePause pause = pause(of);
+    DataSource restored = restored(earlier, pause);
 
     Flyway.configure().dataSource(restored).load().migrate();
     pause.tell(restored);
@@ -348,9 +348,9 @@ class BackupIT {
     execute(
         first, "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
     Path backup = directory.resolve("first.backup");
-    RestorePause pause = pausing(new BackupWriter(first).write(backup, NOW));
+    RestorePause pause = pause(new BackupWriter(first).write(backup, NOW));
 
-    DataSource restored = restored(backup, pausing);
+    DataSource restored = restored(backup, pause);
     Flyway.configure().dataSource(restored).load().migrate();
     pause.tell(restored);
 

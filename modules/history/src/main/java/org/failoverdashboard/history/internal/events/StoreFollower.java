@@ -42,7 +42,8 @@ public final class StoreFollower {
       return;
     }
     List<StoredEvent> newest = reader.before(null, Long.MAX_VALUE, RecentHistory.EVENTS);
-    List<StoredEvent> ofIncidents = new ArrayList<>(reader.ofOpenIncidents(IncidentTrails.MOST_OPEN));
+    List<StoredEvent> ofIncidents =
+        new ArrayList<>(reader.ofOpenIncidents(IncidentTrails.MOST_OPEN));
     ofIncidents.addAll(reader.ofIncidentsBefore(NEWEST, RecentHistory.INCIDENTS));
     recent.loaded(
         newest.reversed().stream().map(StoredEvent::recorded).toList(),
