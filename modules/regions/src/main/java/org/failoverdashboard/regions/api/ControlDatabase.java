@@ -36,4 +36,13 @@ public interface ControlDatabase {
       case WAITING, FAILED -> false;
     };
   }
+
+  /**
+   * @throws ControlDatabaseException with the reason, while its tables are not there to be asked
+   */
+  default void requireMigrated() {
+    if (!migrated()) {
+      throw new ControlDatabaseException(status().reason());
+    }
+  }
 }

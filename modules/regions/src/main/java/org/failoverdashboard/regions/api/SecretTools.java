@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.internal.Resealing;
+import org.failoverdashboard.regions.internal.secrets.SecretKeyRotation;
 import org.jspecify.annotations.Nullable;
 
 /** What is done to stored secrets beside the running program. */
@@ -28,7 +28,7 @@ public final class SecretTools {
    * @throws MissingSecretException when one is no key
    */
   public static Sealing sealing(String key, @Nullable String previous) {
-    return Resealing.sealing(key, previous);
+    return SecretKeyRotation.sealing(key, previous);
   }
 
   /**
@@ -44,6 +44,6 @@ public final class SecretTools {
    */
   public static Resealed reseal(DataSource control, String key, String previous, boolean leaving)
       throws SQLException {
-    return Resealing.run(control, key, previous, leaving);
+    return SecretKeyRotation.run(control, key, previous, leaving);
   }
 }

@@ -1,6 +1,9 @@
 package org.failoverdashboard.regions.domain;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.regions.api.InventoryConflictException;
 import org.failoverdashboard.regions.api.InventoryEdit;
 import org.failoverdashboard.regions.api.NotInInventoryException;
 import org.failoverdashboard.regions.api.StaleVersionException;
@@ -52,5 +55,51 @@ public record KnownInventory(
     if (seen != stored && seen != InventoryEdit.ANY_VERSION) {
       throw new StaleVersionException(what, seen, stored);
     }
+  }
+
+  /**
+   * @throws InventoryConflictException when something still names the region
+   */
+  DeclaredInventory withoutRegion(String code, long version) {
+    DeclaredRegion region = region(code, version);
+    userOf(code)
+        .ifPresent(user -> {
+          throw new InventoryConflictException(
+              "code", "region " + code + " is used by " + user + "; change that first");
+        });
+    List<DeclaredRegion> others =
+        inventory.regions().stream().filter(other -> !other.equals(region)).toList();
+    return new DeclaredInventory(others, inventory.clusters());
+  }
+
+  private Optional<String> userOf(String code) {
+    for (DeclaredCluster cluster : inventory.clusters()) {
+      for (DeclaredNode node : cluster.nodes()) {
+        if (node.region().equals(code)) {
+          return Optional.of("node " + cluster.name() + "/" + node.name());
+        }
+      }
+      if (cluster.policy().regionOrder().contains(code)) {
+        return Optional.of("the region order of cluster " + cluster.name());
+      }
+    }
+    return Optional.empty();
+  }
+
+  DeclaredInventory withoutCluster(String name, long version) {
+    DeclaredCluster cluster = cluster(name, version);
+    List<DeclaredCluster> others =
+        inventory.clusters().stream().filter(other -> !other.equals(cluster)).toList();
+    return new DeclaredInventory(inventory.regions(), others);
+  }
+
+  DeclaredInventory withoutNode(String clusterName, String nodeName, long version) {
+    DeclaredCluster cluster = cluster(clusterName, version);
+    DeclaredNode node = node(cluster, nodeName);
+    DeclaredCluster rest =
+        cluster.withNodes(cluster.nodes().stream().filter(other -> !other.equals(node)).toList());
+    List<DeclaredCluster> clusters =
+        inventory.clusters().stream().map(other -> other.equals(cluster) ? rest : other).toList();
+    return new DeclaredInventory(inventory.regions(), clusters);
   }
 }

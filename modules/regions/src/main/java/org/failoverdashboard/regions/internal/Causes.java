@@ -1,13 +1,13 @@
 package org.failoverdashboard.regions.internal;
 
 /** What lies at the bottom of a chain of exceptions. */
-final class Causes {
-  static final int DEEPEST = 20;
+public final class Causes {
+  public static final int DEEPEST = 20;
 
   private Causes() {}
 
   /** The first line of the innermost cause's message, or its class where it has none. */
-  static String rootMessage(Throwable failure) {
+  public static String rootMessage(Throwable failure) {
     Throwable root = failure;
     for (int depth = 0; root.getCause() != null && depth < DEEPEST; depth++) {
       root = root.getCause();

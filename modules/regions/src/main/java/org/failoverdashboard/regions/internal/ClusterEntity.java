@@ -1,5 +1,8 @@
 package org.failoverdashboard.regions.internal;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import jakarta.persistence.AttributeOverride;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
@@ -11,14 +14,22 @@ import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.HandsOff;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.PatroniApi;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.PolicyForm;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
+import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
@@ -32,12 +43,16 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Table(name = "cluster")
 public class ClusterEntity {
+  /** Lenient: a newer version of the program may have written fields this one does not know. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
   @Id private UUID id;
 
   @Column(updatable = false)
   private String name;
 
-  /** A {@link org.failoverdashboard.regions.api.PolicyForm} as JSON. */
+  /** A {@link PolicyForm} as JSON. */
   @JdbcTypeCode(SqlTypes.JSON)
   private String policy = "";
 
@@ -83,7 +98,7 @@ public class ClusterEntity {
 
   /** Takes over what a cluster has of its own: policy, pause and tags. */
   final void take(DeclaredCluster cluster) {
-    policy = PolicyColumn.write(cluster.policy());
+    policy = toColumn(cluster.policy());
     paused = cluster.paused();
     pausedBy = paused ? pausedBy : null;
     tags = cluster.tags();
@@ -111,11 +126,6 @@ public class ClusterEntity {
                 api, patroniPassword == null ? null : ByteBuffer.wrap(patroniPassword)));
   }
 
-  /** Null where nobody said. */
-  @Nullable HandsOff pausedBy() {
-    return HandsOffColumns.read(pausedBy);
-  }
-
   void pausedBy(HandsOff said) {
     pausedBy = paused ? new HandsOffColumns(said) : null;
   }
@@ -133,24 +143,8 @@ public class ClusterEntity {
     return name;
   }
 
-  String policy() {
-    return policy;
-  }
-
   boolean paused() {
     return paused;
-  }
-
-  List<String> tags() {
-    return tags;
-  }
-
-  long term() {
-    return term;
-  }
-
-  @Nullable UUID primaryNode() {
-    return primaryNode;
   }
 
   List<NodeEntity> nodes() {
@@ -159,5 +153,35 @@ public class ClusterEntity {
 
   long version() {
     return version;
+  }
+
+  Cluster toCluster() {
+    return new Cluster(
+        new ClusterId(id),
+        name,
+        fromColumn(policy),
+        nodes.stream().map(NodeEntity::toNode).sorted(Comparator.comparing(Node::name)).toList(),
+        term,
+        primaryNode == null ? null : new NodeId(primaryNode),
+        paused,
+        HandsOffColumns.read(pausedBy),
+        tags,
+        version);
+  }
+
+  private static String toColumn(Policy policy) {
+    try {
+      return JSON.writeValueAsString(PolicyForm.of(policy));
+    } catch (JsonProcessingException impossible) {
+      throw new IllegalStateException("a policy is always writable", impossible);
+    }
+  }
+
+  private static Policy fromColumn(String column) {
+    try {
+      return JSON.readValue(column, PolicyForm.class).or(Policy.DEFAULT);
+    } catch (JsonProcessingException damaged) {
+      throw new IllegalStateException("cluster.policy holds no policy", damaged);
+    }
   }
 }

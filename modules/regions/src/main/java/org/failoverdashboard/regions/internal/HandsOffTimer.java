@@ -27,7 +27,7 @@ public class HandsOffTimer {
   private static final long EVERY_MS = 1_000;
 
   @Inject private Inventory inventory;
-  @Inject private InventoryEditing editing;
+  @Inject private StoredInventoryEditor editor;
   @Inject private Time time;
   @Resource private TimerService timers;
 
@@ -43,7 +43,7 @@ public class HandsOffTimer {
       return;
     }
     try {
-      editing.endHandsOff();
+      editor.endHandsOff();
     } catch (ControlDatabaseException away) {
       LOG.log(System.Logger.Level.DEBUG, "What was set aside for a time is ended later", away);
     }

@@ -2,19 +2,49 @@ package org.failoverdashboard.regions.internal;
 
 import static java.util.stream.Collectors.toMap;
 
-import java.util.Comparator;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.domain.DeclaredCluster;
+import org.failoverdashboard.regions.domain.DeclaredNode;
+import org.failoverdashboard.regions.domain.DeclaredRegion;
+import org.failoverdashboard.regions.domain.Draft;
 import org.failoverdashboard.regions.domain.KnownInventory;
+import org.failoverdashboard.regions.domain.Secret;
+import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 
-/** All rows of the inventory, as read in one transaction. */
-record InventoryRows(List<RegionEntity> regions, List<ClusterEntity> clusters) {
+/** All rows of the inventory, read and changed in one transaction. */
+final class InventoryRows {
+  private final EntityManager entities;
+  private final Sealing sealing;
+  private final Ids ids;
+  private final List<RegionEntity> regions;
+  private final List<ClusterEntity> clusters;
+
+  /** Reads them. */
+  InventoryRows(EntityManager entities, Sealing sealing, Ids ids) {
+    this.entities = entities;
+    this.sealing = sealing;
+    this.ids = ids;
+    this.regions =
+        entities
+            .createQuery("select r from RegionEntity r order by r.code", RegionEntity.class)
+            .getResultList();
+    this.clusters =
+        entities
+            .createQuery(
+                "select c from ClusterEntity c left join fetch c.nodes order by c.name",
+                ClusterEntity.class)
+            .getResultList();
+  }
 
   Optional<RegionEntity> region(String code) {
     return regions.stream().filter(row -> row.code().equals(code)).findFirst();
@@ -34,36 +64,16 @@ record InventoryRows(List<RegionEntity> regions, List<ClusterEntity> clusters) {
   InventorySnapshot toSnapshot() {
     return new InventorySnapshot(
         regions.stream().map(RegionEntity::toRegion).toList(),
-        clusters.stream().map(InventoryRows::toCluster).toList(),
+        clusters.stream().map(ClusterEntity::toCluster).toList(),
         access(),
         patroni());
   }
 
   KnownInventory toKnown() {
     return new KnownInventory(
-        Declarations.of(toSnapshot()),
+        toSnapshot().declared(),
         regions.stream().collect(toMap(RegionEntity::code, RegionEntity::version)),
         clusters.stream().collect(toMap(ClusterEntity::name, ClusterEntity::version)));
-  }
-
-  private static Cluster toCluster(ClusterEntity row) {
-    List<Node> nodes =
-        row.nodes().stream()
-            .map(NodeEntity::toNode)
-            .sorted(Comparator.comparing(Node::name))
-            .toList();
-    NodeId primary = row.primaryNode() == null ? null : new NodeId(row.primaryNode());
-    return new Cluster(
-        new ClusterId(row.id()),
-        row.name(),
-        PolicyColumn.read(row.policy()),
-        nodes,
-        row.term(),
-        primary,
-        row.paused(),
-        row.pausedBy(),
-        row.tags(),
-        row.version());
   }
 
   private Map<ClusterId, StoredPatroni> patroni() {
@@ -80,5 +90,84 @@ record InventoryRows(List<RegionEntity> regions, List<ClusterEntity> clusters) {
       cluster.nodes().forEach(node -> access.put(new NodeId(node.id()), node.toAccess()));
     }
     return access;
+  }
+
+  /** Makes the rows what the draft says. Regions come first and go last: nodes stand in them. */
+  void write(Draft draft) {
+    draft.after().regions().forEach(this::write);
+    for (DeclaredCluster cluster : draft.after().clusters()) {
+      Optional<DeclaredCluster> before = draft.before().cluster(cluster.name());
+      if (before.isEmpty()) {
+        create(cluster);
+      } else if (!before.get().equals(cluster)) {
+        change(row(cluster), before.get(), cluster);
+      }
+    }
+    clusters.stream()
+        .filter(row -> draft.after().cluster(row.name()).isEmpty())
+        .forEach(entities::remove);
+    entities.flush();
+    regions.stream()
+        .filter(row -> draft.after().region(row.code()).isEmpty())
+        .forEach(entities::remove);
+  }
+
+  private void write(DeclaredRegion region) {
+    region(region.code())
+        .ifPresentOrElse(row -> row.take(region), () -> entities.persist(new RegionEntity(region)));
+  }
+
+  private ClusterEntity row(DeclaredCluster cluster) {
+    return cluster(cluster.name()).orElseThrow();
+  }
+
+  private void create(DeclaredCluster cluster) {
+    ClusterEntity row = new ClusterEntity(ids.next(), cluster);
+    takePatroni(row, cluster);
+    for (DeclaredNode node : cluster.nodes()) {
+      NodeEntity added = add(row, node);
+      if (node.primary()) {
+        row.startWithPrimary(added.id());
+      }
+    }
+    entities.persist(row);
+  }
+
+  private void change(ClusterEntity row, DeclaredCluster before, DeclaredCluster after) {
+    // A change of a node alone would leave the cluster's version as it is.
+    entities.lock(row, LockModeType.OPTIMISTIC_FORCE_INCREMENT);
+    row.take(after);
+    takePatroni(row, after);
+    row.nodes().removeIf(node -> after.node(node.name()).isEmpty());
+    for (DeclaredNode node : after.nodes()) {
+      Optional<DeclaredNode> old = before.node(node.name());
+      if (old.isEmpty()) {
+        add(row, node);
+      } else if (!old.get().equals(node)) {
+        row.nodes().stream()
+            .filter(existing -> existing.name().equals(node.name()))
+            .forEach(existing -> take(existing, node));
+      }
+    }
+  }
+
+  private void takePatroni(ClusterEntity row, DeclaredCluster cluster) {
+    row.takePatroni(cluster, secret -> sealing.seal(row.id(), secret));
+  }
+
+  private NodeEntity add(ClusterEntity cluster, DeclaredNode node) {
+    NodeEntity row = new NodeEntity(ids.next(), cluster, node.name());
+    take(row, node);
+    cluster.nodes().add(row);
+    return row;
+  }
+
+  private void take(NodeEntity row, DeclaredNode node) {
+    row.take(node);
+    switch (node.secret()) {
+      case Secret.Reference(String text) -> row.takeReference(text);
+      case Secret.Plain(String password) -> row.takeEncrypted(sealing.seal(row.id(), password));
+      case Secret.Stored() -> {}
+    }
   }
 }

@@ -7,8 +7,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.domain.DeclaredCluster;
+import org.failoverdashboard.regions.domain.DeclaredInventory;
+import org.failoverdashboard.regions.domain.DeclaredNode;
+import org.failoverdashboard.regions.domain.DeclaredRegion;
+import org.failoverdashboard.regions.domain.Secret;
+import org.failoverdashboard.regions.internal.secrets.StoredAccess;
+import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 import org.jspecify.annotations.Nullable;
 
 /** Everything the control database said of the inventory in one reading. */
@@ -94,5 +102,50 @@ record InventorySnapshot(
 
   private static Cluster later(Cluster known, long term, NodeId primary) {
     return term < known.term() ? known : known.in(term, primary);
+  }
+
+  /** In the words in which people declare it. */
+  DeclaredInventory declared() {
+    return new DeclaredInventory(
+        regions.stream().map(DeclaredRegion::of).toList(),
+        clusters.stream().map(this::declared).toList());
+  }
+
+  DeclaredCluster declared(Cluster cluster) {
+    StoredPatroni stored = patroni.get(cluster.id());
+    return new DeclaredCluster(
+        cluster.name(),
+        cluster.policy(),
+        cluster.paused(),
+        cluster.tags(),
+        stored == null ? null : stored.api(),
+        cluster.nodes().stream()
+            .map(node -> declared(node, node.id().equals(cluster.primary()), access))
+            .toList());
+  }
+
+  private static DeclaredNode declared(Node node, boolean primary, Map<NodeId, StoredAccess> all) {
+    StoredAccess access = all.get(node.id());
+    if (access == null) {
+      throw new IllegalStateException("node " + node.name() + " was read without its access");
+    }
+    String host = node.replicationAddress().host();
+    int port = node.replicationAddress().port();
+    return new DeclaredNode(
+        node.name(),
+        node.region(),
+        primary,
+        node.address().host(),
+        node.address().port(),
+        host.equals(node.address().host()) ? null : host,
+        port == node.address().port() ? null : port,
+        node.promotion(),
+        node.priority(),
+        node.maintenance(),
+        access.database(),
+        access.user(),
+        access.reference() == null
+            ? new Secret.Stored()
+            : new Secret.Reference(access.reference()));
   }
 }

@@ -27,9 +27,10 @@ import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.Draft;
-import org.failoverdashboard.regions.domain.Editing;
+import org.failoverdashboard.regions.domain.Drafter;
 import org.failoverdashboard.regions.domain.HandsOffEnds;
 import org.failoverdashboard.regions.domain.Secret;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * it is written, whichever instance edits at the same time.
  */
 @ApplicationScoped
-public class InventoryStore implements InventorySource {
+public class InventoryStore implements MemoryInventory.Source {
   /** Any number that no other advisory lock of this program uses. */
   private static final long EDIT_LOCK = 0x696E_7665_6E74_6F72L;
 
@@ -105,7 +106,7 @@ public class InventoryStore implements InventorySource {
   @Transactional
   Draft draft(InventoryEdit edit) {
     InventoryRows rows = rows();
-    return settled(Editing.draft(edit, rows.toKnown()), rows);
+    return settled(Drafter.draft(edit, rows.toKnown()), rows);
   }
 
   /** Ends every pause and maintenance whose time is over by now, and returns what it ended. */
@@ -135,8 +136,8 @@ public class InventoryStore implements InventorySource {
   Draft write(InventoryEdit edit, Actor actor) {
     lock();
     InventoryRows rows = rows();
-    Draft draft = settled(Editing.draft(edit, rows.toKnown()), rows);
-    new InventoryWriter(entities, rows, sealing, ids).write(draft);
+    Draft draft = settled(Drafter.draft(edit, rows.toKnown()), rows);
+    rows.write(draft);
     if (edit instanceof Import(_, _, DeclaredBeside more) && more != null) {
       entities.unwrap(Session.class).doWork(connection -> more.write(connection, actor));
     }
@@ -180,17 +181,7 @@ public class InventoryStore implements InventorySource {
   }
 
   private InventoryRows rows() {
-    List<RegionEntity> regions =
-        entities
-            .createQuery("select r from RegionEntity r order by r.code", RegionEntity.class)
-            .getResultList();
-    List<ClusterEntity> clusters =
-        entities
-            .createQuery(
-                "select c from ClusterEntity c left join fetch c.nodes order by c.name",
-                ClusterEntity.class)
-            .getResultList();
-    return new InventoryRows(regions, clusters);
+    return new InventoryRows(entities, sealing, ids);
   }
 
   /** A password that is sent again is no change. */
@@ -226,9 +217,7 @@ public class InventoryStore implements InventorySource {
 
   private boolean isStored(
       InventoryRows rows, DeclaredCluster cluster, DeclaredNode node, String password) {
-    return rows.cluster(cluster.name()).stream()
-        .flatMap(row -> row.nodes().stream())
-        .filter(row -> row.name().equals(node.name()))
+    return rows.node(cluster.name(), node.name()).stream()
         .anyMatch(row -> passwords.isStored(new NodeId(row.id()), row.toAccess(), password));
   }
 }

@@ -14,6 +14,8 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.PatroniApi;
 import org.failoverdashboard.regions.api.Region;
 import org.failoverdashboard.regions.api.ServerTls;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
+import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,7 @@ final class MemoryInventory implements Inventory {
   private static final System.Logger LOG = System.getLogger(MemoryInventory.class.getName());
 
   private final ControlDatabase database;
-  private final InventorySource source;
+  private final Source source;
   private final NodePasswords passwords;
   private final ServerTls tls;
   private final Runnable changed;
@@ -42,7 +44,7 @@ final class MemoryInventory implements Inventory {
    */
   MemoryInventory(
       ControlDatabase database,
-      InventorySource source,
+      Source source,
       NodePasswords passwords,
       ServerTls tls,
       Runnable changed) {
@@ -156,5 +158,23 @@ final class MemoryInventory implements Inventory {
       }
     }
     changed.run();
+  }
+
+  /** Where the inventory is read from. All throw an unchecked exception when it does not answer. */
+  interface Source {
+    /**
+     * Differs from the one before whenever anything of the inventory does; costs far less than
+     * reading it.
+     */
+    String revision();
+
+    InventorySnapshot read();
+
+    /**
+     * Pauses clusters whose last change is gone, until a person has looked at them.
+     *
+     * @param known as they were with that change
+     */
+    void pause(List<Cluster> known);
   }
 }

@@ -18,6 +18,7 @@ import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Promotion;
 import org.failoverdashboard.regions.domain.DeclaredNode;
+import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code node}. Changed only through its cluster. */

@@ -6,9 +6,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
-import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -22,6 +20,8 @@ import org.failoverdashboard.regions.api.ServerTls;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
+import org.failoverdashboard.regions.internal.secrets.SecretKeys;
 
 /** Puts the inventory together and offers it, the clock and new ids for injection. */
 @ApplicationScoped
@@ -43,22 +43,7 @@ class RegionsBeans {
   Sealing sealing(
       @ConfigProperty(name = "failover.secret.key") Optional<String> key,
       @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous) {
-    return new BoxSealing(key, previous, new SecureRandom());
-  }
-
-  @Produces
-  @Singleton
-  NodePasswords passwords(
-      Sealing sealing,
-      @ConfigProperty(name = "failover.secrets.directory") Optional<String> directory) {
-    return new NodePasswords(sealing, System::getenv, new SecretFiles(directory.map(Path::of)));
-  }
-
-  @Produces
-  @Singleton
-  AddressRules addresses(
-      @ConfigProperty(name = "failover.nodes.allowed") Optional<List<String>> allowed) {
-    return new AddressRules(allowed.orElse(List.of()));
+    return new SecretKeys(key, previous, new SecureRandom());
   }
 
   @Produces

@@ -19,7 +19,7 @@ final class Inventories {
 
   static KnownInventory orders() {
     DeclaredInventory inventory =
-        Editing.draft(new InventoryEdit.Import(ordersForm(), false), empty()).after();
+        Drafter.draft(new InventoryEdit.Import(ordersForm(), false), empty()).after();
     return new KnownInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
   }
 

@@ -26,10 +26,10 @@ class TagsTest {
   private static KnownInventory tagged(List<String> tags) {
     InventoryForm orders = Inventories.ordersForm();
     DeclaredInventory inventory =
-        Editing.draft(new InventoryEdit.Import(orders, false), Inventories.empty()).after();
+        Drafter.draft(new InventoryEdit.Import(orders, false), Inventories.empty()).after();
     KnownInventory untagged =
         new KnownInventory(inventory, Map.of("eu-west-1", 3L), Map.of("orders", 7L));
-    DeclaredInventory after = Editing.draft(importing(tags), untagged).after();
+    DeclaredInventory after = Drafter.draft(importing(tags), untagged).after();
     return new KnownInventory(after, untagged.regionVersions(), untagged.clusterVersions());
   }
 
@@ -42,7 +42,7 @@ class TagsTest {
   }
 
   private DeclaredCluster orders(InventoryEdit edit) {
-    return Editing.draft(edit, known).after().cluster("orders").orElseThrow();
+    return Drafter.draft(edit, known).after().cluster("orders").orElseThrow();
   }
 
   @Test
@@ -53,13 +53,13 @@ class TagsTest {
 
   @Test
   void inAnotherOrderAreTheSame() {
-    assertThat(Editing.draft(importing(SORTED.reversed()), known).changesAnything()).isFalse();
+    assertThat(Drafter.draft(importing(SORTED.reversed()), known).changesAnything()).isFalse();
   }
 
   @Test
   void areExportedAndImportedAgain() {
     InventoryForm exported = known.inventory().toForm();
-    assertThat(Editing.draft(new InventoryEdit.Import(exported, true), Inventories.empty()).after())
+    assertThat(Drafter.draft(new InventoryEdit.Import(exported, true), Inventories.empty()).after())
         .isEqualTo(known.inventory());
   }
 
@@ -67,7 +67,7 @@ class TagsTest {
   void areNoneWhereADocumentHasNone() {
     InventoryEdit untagged = new InventoryEdit.Import(Inventories.ordersForm(), false);
     assertThat(orders(untagged).tags()).isEmpty();
-    assertThat(Editing.draft(untagged, known).changes())
+    assertThat(Drafter.draft(untagged, known).changes())
         .contains(
             new InventoryChange(
                 InventoryChange.What.REGION,

@@ -21,6 +21,10 @@ import org.failoverdashboard.regions.api.Policy;
 import org.failoverdashboard.regions.api.PolicyField;
 import org.failoverdashboard.regions.api.Promotion;
 import org.failoverdashboard.regions.api.ServerTls;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
+import org.failoverdashboard.regions.internal.secrets.SecretFiles;
+import org.failoverdashboard.regions.internal.secrets.SecretKeys;
+import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +46,7 @@ class MemoryInventoryTest {
           database,
           new Stored(),
           new NodePasswords(
-              new BoxSealing(Optional.empty(), Optional.empty(), new SecureRandom()),
+              new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom()),
               Map.of("PW", "secret")::get,
               new SecretFiles(Optional.empty())),
           ServerTls.WHERE_OFFERED,
@@ -209,7 +213,7 @@ class MemoryInventoryTest {
     assertThatThrownBy(() -> inventory.credentials(N2)).isInstanceOf(MissingSecretException.class);
   }
 
-  private final class Stored implements InventorySource {
+  private final class Stored implements MemoryInventory.Source {
     @Override
     public String revision() {
       String revision = answered().toString();

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 /** Whoever decides about a cluster hears of the end of its pause, and cannot hold it up. */
 class PausesEndTest {
   private final List<String> log = new ArrayList<>();
-  private final InventoryEditing editing = new InventoryEditing();
+  private final StoredInventoryEditor editor = new StoredInventoryEditor();
 
   @Test
   void whatWasEndedHereIsToldAfterwardsThoughOneIsSilent() {
-    editing.cache = new QueryCache(new SystemTime());
-    editing.store =
+    editor.cache = new QueryCache(new SystemTime());
+    editor.store =
         new InventoryStore() {
           @Override
           List<InventoryEdit> endHandsOff(Actor actor) {
@@ -40,18 +40,18 @@ class PausesEndTest {
                 new InventoryEdit.Pause("other", false, "it is over"));
           }
         };
-    editing.database =
+    editor.database =
         fake(ControlDatabase.class, (_, method, _) -> method.getName().equals("migrated"));
-    editing.inventory =
+    editor.inventory =
         fake(
             Inventory.class,
             (_, method, given) ->
                 method.getName().equals("cluster")
                     ? Optional.of(cluster((String) given[0]))
                     : null);
-    editing.pausing = fake(Event.class, (_, _, given) -> told((PauseOrdered) given[0]));
+    editor.pausing = fake(Event.class, (_, _, given) -> told((PauseOrdered) given[0]));
 
-    editing.endHandsOff();
+    editor.endHandsOff();
 
     assertThat(log).containsExactly("ended", "silent paused=false", "other paused=false");
   }

@@ -1,0 +1,433 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import jakarta.enterprise.event.Event;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.Discovery.Discovered;
+import org.failoverdashboard.regions.api.DiscoveryForm;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.InventoryEdit.ReplacePolicy;
+import org.failoverdashboard.regions.api.InventoryEditor;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeForm;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.ServerTls;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.domain.Discoverer;
+import org.failoverdashboard.regions.domain.Discoverer.Found;
+import org.failoverdashboard.regions.domain.DiscoveryForms;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
+import org.failoverdashboard.regions.internal.secrets.SecretFiles;
+import org.failoverdashboard.regions.internal.secrets.SecretKeys;
+import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * What is asked and set before a cluster is watched, on real servers whose owners have their own
+ * ways. Stands here since the lab needs the module that is tested.
+ */
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
+class ServersOfOthersIT {
+  private static final String NAMES = "synchronous_standby_names";
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Actor ANN = Actor.person("ann");
+
+  private final Time time = new SystemTime();
+  private LabCluster lab;
+  private Cluster cluster;
+  private JdbcSynchronousCommits waiting;
+
+  @BeforeAll
+  void start(@TempDir Path directory) throws SQLException {
+    lab =
+        LabCluster.start(
+            LabSpec.asynchronous("orders", directory, "eu", "us", "ap", "sa")
+                .withoutProxies()
+                .with(
+                    Map.of(
+                        "default_transaction_isolation",
+                        "serializable",
+                        "statement_timeout",
+                        "1min",
+                        "synchronous_commit",
+                        "off")),
+            time);
+    cluster = cluster("eu", "us", "ap");
+    waiting = waiting();
+    execute(primary(), "alter role failover set synchronous_commit = on");
+    execute(primary(), "alter role failover set default_transaction_read_only = on");
+    execute(primary(), "create schema ours");
+    execute(
+        primary(), "create view ours.pg_stat_replication as select 'nobody' as application_name");
+    execute(primary(), "alter role failover set search_path = ours, pg_catalog");
+  }
+
+  @AfterAll
+  void stop() {
+    lab.close();
+  }
+
+  @BeforeEach
+  void waitForNobody() throws SQLException {
+    cluster = cluster("eu", "us", "ap");
+    for (LabNode node : lab.nodes()) {
+      execute(node, "alter system reset " + NAMES);
+      execute(node, "alter system reset synchronous_commit");
+      execute(node, "select pg_reload_conf()");
+      await(node, "show " + NAMES, "");
+      await(node, "show synchronous_commit", "off");
+    }
+  }
+
+  private LabNode primary() {
+    return lab.nodes().getFirst();
+  }
+
+  @Test
+  void aClusterIsDiscoveredWhateverItsServersAndRolesHaveForADefault() {
+    ServerDiscovery discovery = new ServerDiscovery();
+    discovery.inventory = fake(Inventory.class, (_, _, _) -> ServerTls.WHERE_OFFERED);
+    discovery.editor =
+        fake(
+            InventoryEditor.class,
+            (_, _, _) -> {
+              throw new InventoryConflictException("name", "there is a cluster orders already");
+            });
+    discovery.addresses = new AddressRules(List.of());
+    SecretKeys sealing = new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom());
+    discovery.passwords =
+        new NodePasswords(
+            sealing, Map.<String, String>of()::get, new SecretFiles(Optional.empty()));
+    Map<String, String> addresses =
+        lab.nodes().stream()
+            .collect(Collectors.toMap(LabNode::name, node -> node.address().toString()));
+
+    Discovered found = discovery.discover(form(lab.observer(), addresses));
+
+    assertThat(found.notes())
+        .containsExactly("It could not be created so: there is a cluster orders already.");
+    assertThat(found.complete()).isTrue();
+    assertThat(found.cluster().nodes())
+        .extracting(NodeForm::name)
+        .containsExactlyInAnyOrderElementsOf(addresses.keySet());
+  }
+
+  private DiscoveryForm form(Credentials observer, Map<String, String> addresses) {
+    return new DiscoveryForm(
+        "orders",
+        "127.0.0.1",
+        primary().address().port(),
+        observer.database(),
+        observer.user(),
+        observer.password(),
+        null,
+        "eu",
+        null,
+        addresses,
+        true);
+  }
+
+  /** Its conninfo is a URI, with keywords or without, or the pairs that pg_basebackup writes. */
+  @Test
+  void aStandbyStreamsOnUnderTheNameThatItIsAdvisedToTake() throws SQLException {
+    LabNode standby = lab.nodes().get(3);
+    execute(primary(), "create role streamer login replication password 'what?'");
+    String server = "127.0.0.1:" + primary().address().port();
+    String before = ask(standby, "show primary_conninfo");
+    String statement = advised();
+    String name = statement.replaceAll("(?s).*application_name=([a-z0-9-]+).*", "$1");
+    try {
+      for (String upstream :
+          List.of(
+              "postgresql://streamer:what?@" + server,
+              "postgres://streamer:what%3F@" + server + "/?",
+              "postgresql://streamer:what?@" + server + "?sslmode=disable",
+              "user=streamer password=what? host=127.0.0.1 port=" + primary().address().port())) {
+        set(standby, "primary_conninfo", upstream);
+        await(primary(), streaming(standby.name()), "1");
+
+        runAsPsql(standby, statement);
+
+        await(primary(), streaming(name), "1");
+        assertThat(ask(primary(), streaming(standby.name()))).as(upstream).isEqualTo("0");
+      }
+    } finally {
+      set(standby, "primary_conninfo", before);
+      await(primary(), streaming(standby.name()), "1");
+    }
+  }
+
+  private static String streaming(String name) {
+    return "select count(*) from pg_stat_replication where state = 'streaming'"
+        + " and application_name = '"
+        + name
+        + "'";
+  }
+
+  /** Of two standbys that stream under one name. */
+  private String advised() {
+    List<Found> servers =
+        Stream.of(0, 1, 2)
+            .map(i -> new Found("15/main", lab.nodes().get(i).address(), null, i == 0))
+            .toList();
+    return DiscoveryForms.proposal(
+            form(lab.observer(), Map.of()),
+            new Discoverer.Result("7431", servers, List.of(), List.of()),
+            true)
+        .notes()
+        .getFirst()
+        .split("in psql: ", -1)[1];
+  }
+
+  /** It executes what the query before \gexec answers; \\ separates. */
+  private static void runAsPsql(LabNode node, String statement) throws SQLException {
+    String[] parts = statement.split(Pattern.quote(" \\gexec \\\\ "), -1);
+    assertThat(parts).hasSize(2);
+    execute(node, ask(node, parts[0]));
+    execute(node, parts[1]);
+  }
+
+  /** The program's own role has another synchronous_commit than the server. */
+  @Test
+  void commitsWaitForTheNodesOfTodayUntilWhatWasThereBeforeIsGivenBack() throws Exception {
+    String names = waiting.introduce("orders", ANN);
+    assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-ap\")");
+    assertThat(cluster.policy().maxLossBytes()).isZero();
+    for (LabNode node : lab.nodes().subList(0, 3)) {
+      await(node, "show synchronous_commit", "on");
+      await(node, "show " + NAMES, names);
+    }
+
+    cluster = cluster("eu", "us", "sa").with(cluster.policy());
+    names = waiting.introduce("orders", ANN);
+    assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-sa\")");
+    await(primary(), "show " + NAMES, names);
+
+    set(lab.node("orders-us"), NAMES, "chosen");
+    assertThatThrownBy(() -> waiting.introduce("orders", ANN))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("= 'chosen' already");
+
+    assertThat(waiting.withdraw("orders", ANN))
+        .contains(
+            "orders-eu has no synchronous_standby_names of ALTER SYSTEM any more.",
+            "orders-us keeps synchronous_standby_names = 'chosen', which was set otherwise.",
+            "The policy has max_loss_bytes = 7 again.");
+    assertThat(cluster.policy().maxLossBytes()).isEqualTo(7);
+    for (String node : List.of("orders-eu", "orders-sa")) {
+      await(lab.node(node), "show " + NAMES, "");
+      await(lab.node(node), "show synchronous_commit", "off");
+    }
+    assertThat(waiting.withdraw("orders", ANN))
+        .containsExactly(
+            "orders-us keeps synchronous_standby_names = 'chosen', which was set otherwise.");
+    set(lab.node("orders-us"), NAMES, "");
+    assertThat(waiting.withdraw("orders", ANN)).isEmpty();
+  }
+
+  /** It has the form of the program's own, as readiness advises it. */
+  @Test
+  void aListThatSomebodySetByHandIsNeverTakenAway() throws Exception {
+    String byHand = "ANY 1 (\"orders-ap\", \"orders-us\", \"orders-eu\")";
+    List<LabNode> servers = lab.nodes().subList(0, 3);
+    for (LabNode node : servers) {
+      set(node, NAMES, byHand);
+    }
+
+    assertThat(waiting.withdraw("orders", ANN))
+        .hasSize(3)
+        .allSatisfy(said -> assertThat(said).contains(" keeps " + NAMES + " = '" + byHand));
+    for (LabNode node : servers) {
+      assertThat(ask(node, "show " + NAMES)).isEqualTo(byHand);
+    }
+
+    String ordered = waiting.introduce("orders", ANN);
+    assertThat(ordered).isNotEqualTo(byHand);
+    for (LabNode node : servers) {
+      await(node, "show " + NAMES, ordered);
+    }
+    waiting.introduce("orders", ANN);
+    waiting.withdraw("orders", ANN);
+    for (LabNode node : servers) {
+      await(node, "show " + NAMES, byHand);
+    }
+  }
+
+  /** Once it is a standby again it has the list that its fence stands for. */
+  @Test
+  void nothingIsGivenBackWhileAServerIsFenced() throws Exception {
+    String names = waiting.introduce("orders", ANN);
+    set(lab.node("orders-us"), NAMES, "\"failover-dashboard: nobody, instead of it\"");
+
+    assertThatThrownBy(() -> waiting.withdraw("orders", ANN))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageStartingWith("orders-us is fenced");
+    await(primary(), "show " + NAMES, names);
+
+    set(lab.node("orders-us"), NAMES, names);
+    waiting.withdraw("orders", ANN);
+    await(primary(), "show " + NAMES, "");
+  }
+
+  @Test
+  void whatSomebodyChangedSinceTheOrderStays() throws Exception {
+    LabNode emptied = lab.node("orders-us");
+    set(primary(), "synchronous_commit", "off");
+    waiting.introduce("orders", ANN);
+    await(primary(), "show synchronous_commit", "on");
+    set(primary(), "synchronous_commit", "remote_apply");
+    set(emptied, NAMES, "");
+
+    assertThat(waiting.withdraw("orders", ANN))
+        .contains(
+            "orders-eu has no synchronous_standby_names of ALTER SYSTEM any more.",
+            "orders-eu keeps synchronous_commit = 'remote_apply', which was set otherwise.",
+            "orders-us has no synchronous_commit of ALTER SYSTEM any more.");
+    await(primary(), "show " + NAMES, "");
+    assertThat(ask(primary(), "show synchronous_commit")).isEqualTo("remote_apply");
+    await(emptied, "show synchronous_commit", "off");
+  }
+
+  private JdbcSynchronousCommits waiting() throws SQLException {
+    execute(primary(), "create database control");
+    PGSimpleDataSource control = new PGSimpleDataSource();
+    control.setUrl(primary().server().jdbcUrl("control"));
+    control.setUser(primary().server().settings().superuser());
+    control.setPassword(primary().server().settings().password());
+    Flyway.configure().dataSource(control).load().migrate();
+    try (Connection connection = control.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
+              .formatted(cluster.id().value()));
+    }
+    JdbcSynchronousCommits waiting = new JdbcSynchronousCommits();
+    waiting.control = control;
+    waiting.time = time;
+    waiting.ids = new UuidV7(time, new SecureRandom());
+    waiting.happened = fake(Event.class, (_, _, _) -> null);
+    waiting.inventory =
+        fake(
+            Inventory.class,
+            (_, method, _) ->
+                switch (method.getName()) {
+                  case "cluster" -> Optional.of(cluster);
+                  case "credentials" -> lab.observer();
+                  default -> ServerTls.WHERE_OFFERED;
+                });
+    waiting.editor =
+        fake(
+            InventoryEditor.class,
+            (_, _, given) -> {
+              cluster = cluster.with(((ReplacePolicy) given[0]).form().or(Policy.DEFAULT));
+              return List.of();
+            });
+    return waiting;
+  }
+
+  private Cluster cluster(String... regions) {
+    List<Node> nodes = Stream.of(regions).map(each -> node(lab.node("orders-" + each))).toList();
+    return new Cluster(
+        new ClusterId(id("orders")),
+        "orders",
+        Policy.DEFAULT.with(PolicyField.MAX_LOSS_BYTES, 7L),
+        nodes,
+        1,
+        nodes.getFirst().id(),
+        false,
+        1);
+  }
+
+  private static Node node(LabNode node) {
+    return new Node(
+        new NodeId(id(node.name())),
+        node.name(),
+        node.region(),
+        node.address(),
+        node.replicationAddress(),
+        Promotion.ALLOWED,
+        0,
+        false);
+  }
+
+  private static UUID id(String name) {
+    return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
+  }
+
+  @SuppressWarnings("unchecked") // an event of any type is fired in the same way
+  private static <T> T fake(Class<?> type, InvocationHandler answers) {
+    return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
+  }
+
+  private void set(LabNode node, String setting, String value) throws SQLException {
+    execute(node, "alter system set " + setting + " = '" + value.replace("'", "''") + "'");
+    execute(node, "select pg_reload_conf()");
+    await(node, "show " + setting, value);
+  }
+
+  private void await(LabNode node, String question, String answer) throws SQLException {
+    long limit = time.nanoTime() + PATIENCE.toNanos();
+    while (!answer.equals(ask(node, question))) {
+      assertThat(time.nanoTime() - limit)
+          .as("%s on %s: %s", question, node.name(), ask(node, question))
+          .isNegative();
+    }
+  }
+
+  private static String ask(LabNode node, String question) throws SQLException {
+    try (Connection connection = node.server().connect("postgres");
+        Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(question)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+
+  private static void execute(LabNode node, String command) throws SQLException {
+    try (Connection connection = node.server().connect("postgres");
+        Statement statement = connection.createStatement()) {
+      statement.execute(command);
+    }
+  }
+}

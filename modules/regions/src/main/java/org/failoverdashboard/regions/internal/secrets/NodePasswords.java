@@ -1,0 +1,123 @@
+package org.failoverdashboard.regions.internal.secrets;
+
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.PatroniApi;
+import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.domain.PasswordReference;
+import org.jspecify.annotations.Nullable;
+
+/** Follows what is stored of a node's password to the password itself. */
+@Dependent
+public final class NodePasswords {
+  private final Sealing sealing;
+  private final Function<String, @Nullable String> environment;
+  private final SecretFiles files;
+
+  @Inject
+  public NodePasswords(
+      Sealing sealing,
+      @ConfigProperty(name = "failover.secrets.directory") Optional<String> directory) {
+    this(sealing, System::getenv, new SecretFiles(directory.map(Path::of)));
+  }
+
+  public NodePasswords(
+      Sealing sealing, Function<String, @Nullable String> environment, SecretFiles files) {
+    this.sealing = sealing;
+    this.environment = environment;
+    this.files = files;
+  }
+
+  /**
+   * @throws MissingSecretException when it leads nowhere
+   */
+  public String of(NodeId node, StoredAccess access) {
+    if (access.encrypted() != null) {
+      return sealing.open(node.value(), access.encrypted());
+    }
+    return behind(access.reference());
+  }
+
+  /**
+   * With the password that is stored.
+   *
+   * @throws MissingSecretException when it cannot be opened
+   */
+  public PatroniApi of(ClusterId cluster, StoredPatroni patroni) {
+    byte[] secret = patroni.secret();
+    return secret == null
+        ? patroni.api()
+        : patroni.api().opened(sealing.open(cluster.value(), secret));
+  }
+
+  /** Whether exactly this password is stored encrypted; false also when it cannot be opened. */
+  public boolean isStored(NodeId node, StoredAccess access, String password) {
+    return isStored(node.value(), access.encrypted(), password);
+  }
+
+  /** The same of what is stored for the thing of that id. */
+  public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
+    try {
+      return sealed != null && sealing.open(context, sealed).equals(password);
+    } catch (MissingSecretException doesNotOpen) {
+      return false;
+    }
+  }
+
+  /**
+   * @throws MissingSecretException when the reference leads nowhere
+   */
+  public String behind(@Nullable String reference) {
+    PasswordReference parsed =
+        PasswordReference.parse(reference)
+            .orElseThrow(
+                () -> new MissingSecretException("the reference to the password cannot be read"));
+    return switch (parsed) {
+      case PasswordReference.Variable(String name) -> variable(name);
+      case PasswordReference.InFile(String path) -> firstLine(path);
+    };
+  }
+
+  /** Why what a node names is refused, a sentence, whether or not it is there; empty when not. */
+  public Optional<String> refusal(String reference) {
+    return PasswordReference.parse(reference)
+        .flatMap(parsed ->
+            parsed instanceof PasswordReference.InFile(String path)
+                ? files.refusal(path)
+                : Optional.empty());
+  }
+
+  private String variable(String name) {
+    String value = environment.apply(name);
+    if (value == null || value.isEmpty()) {
+      throw new MissingSecretException(
+          "the environment variable " + name + " is not set where this program runs");
+    }
+    return value;
+  }
+
+  private String firstLine(String path) {
+    try (var lines = Files.newBufferedReader(files.find(path))) {
+      String line = lines.readLine();
+      if (line == null || line.isEmpty()) {
+        throw new MissingSecretException("the file " + path + " is empty");
+      }
+      return line;
+    } catch (IOException unreadable) {
+      throw new MissingSecretException(
+          "the file "
+              + path
+              + " cannot be read by this program; check that it is there, and whose");
+    }
+  }
+}

@@ -1,0 +1,352 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import static java.util.Objects.requireNonNullElse;
+
+import jakarta.annotation.Resource;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import jakarta.inject.Inject;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ConnectionString;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.Ids;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.InventoryEdit;
+import org.failoverdashboard.regions.api.InventoryEditor;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.regions.api.PolicyForm;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.SynchronousCommits;
+import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.WaitingList;
+import org.failoverdashboard.regions.domain.SynchronousPlan;
+import org.failoverdashboard.regions.domain.SynchronousPlan.Server;
+import org.failoverdashboard.regions.internal.servers.ReplacedSettings.Before;
+import org.jspecify.annotations.Nullable;
+
+/** Sets by SQL what makes commits wait, over connections of its own. */
+@ApplicationScoped
+public class JdbcSynchronousCommits implements SynchronousCommits {
+  private static final String NAMES = "synchronous_standby_names";
+  private static final String COMMIT = "synchronous_commit";
+
+  /** The {@link #COMMIT} that the order writes where commits would wait for no disk. */
+  private static final String WAITING = "on";
+
+  private static final String UPSTREAM = "primary_conninfo";
+
+  /** A standby that streams under another name connects anew. */
+  private static final Duration CONNECTED_ANEW = Duration.ofSeconds(15);
+
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /** How {@code synchronous_standby_names} begins while nobody may write there. */
+  private static final String FENCE = "\"failover-dashboard: nobody";
+
+  private static final String STREAMING =
+      """
+      select count(distinct application_name) from pg_stat_replication
+       where state = 'streaming' and application_name = any (?)
+      """;
+
+  @Resource(lookup = "jdbc/control", shareable = false)
+  DataSource control;
+
+  @Inject Inventory inventory;
+  @Inject InventoryEditor editor;
+  @Inject Event<DomainEvent> happened;
+  @Inject Ids ids;
+  @Inject Time time;
+  private final ServerConnector connector = new ServerConnector();
+
+  @Override
+  public String introduce(String name, Actor by) throws InterruptedException {
+    Cluster cluster = cluster(name);
+    List<Server> servers = new ArrayList<>();
+    ReplacedSettings before = new ReplacedSettings(control);
+    boolean ordered = before.of(cluster.id()).isPresent();
+    Map<String, Map<String, @Nullable String>> replaced = new HashMap<>();
+    for (Node node : cluster.nodes()) {
+      servers.add(
+          at(
+              node,
+              server -> {
+                replaced.put(node.name(), toBeReplaced(server, ordered));
+                return look(node, server);
+              }));
+    }
+    SynchronousPlan plan = SynchronousPlan.of(servers);
+    if (servers.stream().allMatch(server -> server.names().isBlank())) {
+      before.forget(cluster.id());
+    }
+    before.keep(cluster.id(), new Before(cluster.policy().maxLossBytes(), replaced));
+    tell(
+        cluster,
+        "cluster.waits_for_standbys",
+        by,
+        "has commits wait for a standby, on every server.",
+        Map.of(NAMES, plan.names(), "renamed", plan.renamed()));
+    for (String standby : plan.renamed()) {
+      Node node = cluster.node(standby).orElseThrow();
+      at(
+          node,
+          server -> {
+            String upstream = SystemSettings.inForce(server, UPSTREAM);
+            SystemSettings.alter(server, UPSTREAM, named(upstream, standby));
+            return standby;
+          });
+    }
+    Node primary = cluster.node(plan.primary()).orElseThrow();
+    awaitStandbys(cluster, primary, plan);
+    for (Node node : cluster.nodes()) {
+      if (!node.equals(primary)) {
+        haveWait(node, plan);
+      }
+    }
+    haveWait(primary, plan);
+    allowLoss(name, 0, by);
+    return plan.names();
+  }
+
+  private Cluster cluster(String name) {
+    return inventory
+        .cluster(name)
+        .orElseThrow(() -> new NotInInventoryException("There is no cluster " + name + "."));
+  }
+
+  private static Server look(Node node, Connection server) throws SQLException {
+    if (SystemSettings.isStartedEarly(server)) {
+      throw new InventoryConflictException(
+          "",
+          node.name()
+              + " has synchronous_commit from the command that starts it, before which no ALTER"
+              + " SYSTEM counts: its commits would wait for nobody. Take it out of that command,"
+              + " and restart "
+              + node.name()
+              + ".");
+    }
+    return new Server(
+        node.name(),
+        ServerQuestions.facts(server),
+        SystemSettings.inForce(server, NAMES),
+        node.promotion() != Promotion.NEVER);
+  }
+
+  /**
+   * Without an earlier list of this program: that was not there before. People write one of that
+   * form, too, as readiness advises it.
+   *
+   * @param ordered whether this program has commits wait already
+   */
+  private static Map<String, @Nullable String> toBeReplaced(Connection server, boolean ordered)
+      throws SQLException {
+    Map<String, @Nullable String> replaced = new HashMap<>();
+    String names = SystemSettings.written(server, NAMES);
+    replaced.put(NAMES, names != null && ordered && isOurs(names) ? null : names);
+    if (SystemSettings.commitsEarly(server)) {
+      replaced.put(COMMIT, SystemSettings.written(server, COMMIT));
+    }
+    return replaced;
+  }
+
+  private static boolean isOurs(String names) {
+    return WaitingList.nodes(names).isPresent();
+  }
+
+  /** Before anything is changed, and by whom: what a server has is seen on it alone. */
+  private void tell(
+      Cluster cluster, String type, Actor by, String what, Map<String, Object> payload) {
+    happened.fire(
+        new DomainEvent(
+            ids.next(),
+            DomainEvent.clusterStream(cluster.name()),
+            type,
+            time.now(),
+            by,
+            null,
+            by.name() + " " + what,
+            payload));
+  }
+
+  private static String named(String upstream, String standby) {
+    try {
+      return ConnectionString.parse(upstream).as(standby).format();
+    } catch (IllegalArgumentException unreadable) {
+      throw new InventoryConflictException(
+          "",
+          "The primary_conninfo of " + standby + " cannot be changed: " + unreadable.getMessage());
+    }
+  }
+
+  /** Were the primary to wait for names under which nobody streams, every write would stop. */
+  private void awaitStandbys(Cluster cluster, Node primary, SynchronousPlan plan)
+      throws InterruptedException {
+    String[] names =
+        cluster.nodes().stream()
+            .filter(node -> node.promotion() != Promotion.NEVER)
+            .map(Node::name)
+            .toArray(String[]::new);
+    long limit = time.nanoTime() + CONNECTED_ANEW.toNanos();
+    int streaming = at(primary, server -> streaming(server, names));
+    while (streaming < plan.streaming()) {
+      if (time.nanoTime() > limit) {
+        throw new InventoryConflictException(
+            "",
+            "Of %d standbys %d stream from %s under the names of their nodes, so no commit waits yet. Look at the logs of the others, and try again."
+                .formatted(plan.streaming(), streaming, primary.name()));
+      }
+      time.sleep(POLL);
+      streaming = at(primary, server -> streaming(server, names));
+    }
+  }
+
+  private static int streaming(Connection server, String[] names) throws SQLException {
+    try (PreparedStatement question = server.prepareStatement(STREAMING)) {
+      question.setArray(1, server.createArrayOf("text", names));
+      try (ResultSet row = question.executeQuery()) {
+        row.next();
+        return row.getInt(1);
+      }
+    }
+  }
+
+  /** Looks once more before: it may have become an old primary, which is fenced by that setting. */
+  private void haveWait(Node node, SynchronousPlan plan) {
+    at(
+        node,
+        server -> {
+          String now = SystemSettings.inForce(server, NAMES);
+          SynchronousPlan.refuseOther(node.name(), now, plan.names());
+          SystemSettings.alter(server, NAMES, plan.names());
+          if (SystemSettings.commitsEarly(server)) {
+            SystemSettings.alter(server, COMMIT, WAITING);
+          }
+          return now;
+        });
+  }
+
+  @Override
+  public List<String> withdraw(String name, Actor by) {
+    Cluster cluster = cluster(name);
+    // While the primary waits, the others have to be ready to.
+    List<Node> primaryFirst =
+        cluster.nodes().stream()
+            .sorted(
+                Comparator.comparing((Node node) -> !node.id().equals(cluster.primary()))
+                    .thenComparing(Node::name))
+            .toList();
+    Map<String, String> lists = new LinkedHashMap<>();
+    for (Node node : primaryFirst) {
+      String names = at(node, JdbcSynchronousCommits::list);
+      if (!names.isBlank()) {
+        lists.put(node.name(), names);
+      }
+    }
+    lists.forEach(JdbcSynchronousCommits::requireNoFence);
+    ReplacedSettings replaced = new ReplacedSettings(control);
+    Before before = replaced.of(cluster.id()).orElse(null);
+    if (before == null) {
+      return lists.entrySet().stream()
+          .map(list -> stays(list.getKey(), NAMES, list.getValue()))
+          .toList();
+    }
+    tell(
+        cluster,
+        "cluster.waits_no_more",
+        by,
+        "gives back what was there before commits waited for a standby.",
+        Map.of("nodes", lists.keySet().stream().sorted().toList()));
+    List<String> said = new ArrayList<>();
+    for (Node node : primaryFirst) {
+      Map<String, @Nullable String> was = before.servers().getOrDefault(node.name(), Map.of());
+      said.addAll(at(node, server -> giveBack(node, server, was)));
+    }
+    if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
+      allowLoss(name, before.maxLossBytes(), by);
+      said.add("The policy has max_loss_bytes = %d again.".formatted(before.maxLossBytes()));
+    }
+    replaced.forget(cluster.id());
+    return List.copyOf(said);
+  }
+
+  /** The list that it stands for comes back with the server. */
+  private static void requireNoFence(String node, String names) {
+    if (names.startsWith(FENCE)) {
+      throw new InventoryConflictException(
+          "",
+          node
+              + " is fenced, and has its list again as soon as it is not: bring it back as a standby"
+              + " (docs/rejoin.md), then try again.");
+    }
+  }
+
+  /** What {@code ALTER SYSTEM} wrote there. */
+  private static String list(Connection server) throws SQLException {
+    return requireNonNullElse(SystemSettings.written(server, NAMES), "");
+  }
+
+  /** Beside a list that somebody chose since, commits go on to wait as they do. */
+  private static List<String> giveBack(
+      Node node, Connection server, Map<String, @Nullable String> was) throws SQLException {
+    String names = list(server);
+    if (!names.isBlank() && !isOurs(names)) {
+      return List.of(stays(node.name(), NAMES, names));
+    }
+    List<String> said = new ArrayList<>();
+    if (!names.isBlank()) {
+      said.add(giveBack(node, server, NAMES, was.get(NAMES)));
+    }
+    if (was.containsKey(COMMIT)) {
+      String before = was.get(COMMIT);
+      String now = SystemSettings.written(server, COMMIT);
+      if (WAITING.equals(now)) {
+        said.add(giveBack(node, server, COMMIT, before));
+      } else if (now != null && !now.equals(before)) {
+        said.add(stays(node.name(), COMMIT, now));
+      }
+    }
+    return said;
+  }
+
+  private static String giveBack(
+      Node node, Connection server, String setting, @Nullable String value) throws SQLException {
+    SystemSettings.alter(server, setting, value);
+    return value == null
+        ? "%s has no %s of ALTER SYSTEM any more.".formatted(node.name(), setting)
+        : "%s has %s = '%s' again.".formatted(node.name(), setting, value);
+  }
+
+  private static String stays(String node, String setting, String value) {
+    return "%s keeps %s = '%s', which was set otherwise.".formatted(node, setting, value);
+  }
+
+  /** Others may have changed the policy while standbys connected anew. */
+  private void allowLoss(String name, long bytes, Actor by) {
+    Cluster now = cluster(name);
+    PolicyForm policy = PolicyForm.of(now.policy()).with(PolicyField.MAX_LOSS_BYTES, bytes);
+    editor.edit(
+        new InventoryEdit.ReplacePolicy(name, now.version(), policy),
+        new InventoryEditor.Options(false, false),
+        by);
+  }
+
+  private <T> T at(Node node, ServerConnector.Work<T> work) {
+    return connector.at(node, inventory, work);
+  }
+}

@@ -1,0 +1,100 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.internal.Causes;
+import org.jspecify.annotations.Nullable;
+
+/** The table {@code replaced_settings}: what an order to lose nothing took the place of. */
+record ReplacedSettings(DataSource control) {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final TypeReference<Map<String, Map<String, @Nullable String>>> SERVERS =
+      new TypeReference<>() {};
+
+  /** Of a server that is there already, the first order knew what was before. */
+  private static final String KEEP =
+      """
+      insert into replaced_settings (cluster_id, max_loss_bytes, servers) values (?, ?, ?::jsonb)
+      on conflict (cluster_id) do update
+        set servers = excluded.servers || replaced_settings.servers
+      """;
+
+  /**
+   * @param maxLossBytes of the policy
+   * @param servers by the names of nodes: what {@code ALTER SYSTEM} had written of each setting
+   *     that was replaced there; null where nothing
+   */
+  record Before(long maxLossBytes, Map<String, Map<String, @Nullable String>> servers) {}
+
+  private interface Work<T> {
+    T on(PreparedStatement statement) throws SQLException;
+  }
+
+  void keep(ClusterId cluster, Before before) {
+    run(
+        KEEP,
+        cluster,
+        statement -> {
+          statement.setLong(2, before.maxLossBytes());
+          statement.setString(3, written(before.servers()));
+          return statement.executeUpdate();
+        });
+  }
+
+  Optional<Before> of(ClusterId cluster) {
+    return run(
+        "select max_loss_bytes, servers from replaced_settings where cluster_id = ?",
+        cluster,
+        statement -> {
+          try (ResultSet row = statement.executeQuery()) {
+            return row.next()
+                ? Optional.of(new Before(row.getLong(1), read(row.getString(2))))
+                : Optional.empty();
+          }
+        });
+  }
+
+  void forget(ClusterId cluster) {
+    run(
+        "delete from replaced_settings where cluster_id = ?",
+        cluster,
+        PreparedStatement::executeUpdate);
+  }
+
+  private <T> T run(String sql, ClusterId cluster, Work<T> work) {
+    try (Connection connection = control.getConnection();
+        PreparedStatement statement = connection.prepareStatement(sql)) {
+      statement.setObject(1, cluster.value());
+      return work.on(statement);
+    } catch (SQLException failure) {
+      throw new ControlDatabaseException(
+          "The control database did not answer: " + Causes.rootMessage(failure), failure);
+    }
+  }
+
+  private static String written(Map<String, Map<String, @Nullable String>> servers) {
+    try {
+      return JSON.writeValueAsString(servers);
+    } catch (JsonProcessingException impossible) {
+      throw new IllegalStateException("names and values are always writable", impossible);
+    }
+  }
+
+  private static Map<String, Map<String, @Nullable String>> read(String column) {
+    try {
+      return JSON.readValue(column, SERVERS);
+    } catch (JsonProcessingException damaged) {
+      throw new IllegalStateException("replaced_settings.servers cannot be read", damaged);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Properties;
+import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.ServerTls;
+import org.failoverdashboard.regions.api.SessionSettings;
+import org.postgresql.Driver;
+
+/** Signs in to a server that somebody wants to register. */
+final class ServerConnector {
+  private static final String TIMEOUT_SECONDS = "3";
+
+  private final Driver driver = new Driver();
+
+  /**
+   * @throws SQLException as the driver says
+   */
+  Connection open(HostPort address, Credentials credentials, ServerTls tls) throws SQLException {
+    Properties properties = new Properties();
+    properties.putAll(tls.properties());
+    properties.setProperty("user", credentials.user());
+    properties.setProperty("password", credentials.password());
+    properties.setProperty("connectTimeout", TIMEOUT_SECONDS);
+    properties.setProperty("socketTimeout", TIMEOUT_SECONDS);
+    properties.setProperty("loginTimeout", TIMEOUT_SECONDS);
+    properties.setProperty("gssEncMode", "disable");
+    properties.setProperty("ApplicationName", "failover-dashboard");
+    properties.setProperty("options", SessionSettings.OPTIONS);
+    // Spares a question of the driver, so that too old a server gets as far as telling its age.
+    properties.setProperty("assumeMinServerVersion", "9.0");
+    String url =
+        "jdbc:postgresql://" + address + "/" + URLEncoder.encode(credentials.database(), UTF_8);
+    Connection connection = driver.connect(url, properties);
+    if (connection == null) {
+      throw new SQLException("not an address of PostgreSQL: " + address, "08001");
+    }
+    return connection;
+  }
+
+  /**
+   * Does the work on a connection of its own to a node of the inventory.
+   *
+   * @throws InvalidInputException naming the field of the node by which it fails
+   */
+  <T> T at(Node node, Inventory inventory, Work<T> work) {
+    Credentials credentials = inventory.credentials(node.id());
+    try (Connection server = open(node.address(), credentials, inventory.tls())) {
+      return work.on(server);
+    } catch (SQLException refused) {
+      throw new InvalidInputException(
+          List.of(ServerRefusal.explain(refused, node.address(), credentials)));
+    }
+  }
+
+  interface Work<T> {
+    T on(Connection server) throws SQLException;
+  }
+}

@@ -1,0 +1,210 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import static java.util.Objects.requireNonNullElse;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Admission;
+import org.failoverdashboard.regions.api.ClusterForm;
+import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.Discovery;
+import org.failoverdashboard.regions.api.DiscoveryForm;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.InventoryEdit.CreateCluster;
+import org.failoverdashboard.regions.api.InventoryEditor;
+import org.failoverdashboard.regions.api.InventoryEditor.Options;
+import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.NodeRight;
+import org.failoverdashboard.regions.api.RightQuestions;
+import org.failoverdashboard.regions.domain.DeclaredNode;
+import org.failoverdashboard.regions.domain.Discoverer;
+import org.failoverdashboard.regions.domain.Discoverer.Answer;
+import org.failoverdashboard.regions.domain.DiscoveryForms;
+import org.failoverdashboard.regions.domain.Secret;
+import org.failoverdashboard.regions.domain.ServerFacts;
+import org.failoverdashboard.regions.internal.secrets.NodePasswords;
+import org.jspecify.annotations.Nullable;
+
+/** Discovers by signing in to the servers, to all with the same name and password. */
+@ApplicationScoped
+public class ServerDiscovery implements Discovery {
+  /** docs/roles.sql leaves these out, and says what that costs. */
+  private static final Set<String> LEFT_OUT =
+      Set.of("end-sessions-of-superusers", "read-histories");
+
+  private static final String REFUSED = "It could not be created so: %s.";
+
+  /** Nothing is recorded of what is only tried. */
+  private static final Actor NOBODY = Actor.rule("dry-run");
+
+  @Inject Inventory inventory;
+  @Inject InventoryEditor editor;
+  @Inject NodePasswords passwords;
+  @Inject AddressRules addresses;
+  private final ServerConnector connector = new ServerConnector();
+
+  @Override
+  public Discovered discover(DiscoveryForm form) {
+    DeclaredNode seed = DiscoveryForms.seed(form);
+    Map<String, HostPort> addresses = DiscoveryForms.addresses(form);
+    Credentials credentials = new Credentials(seed.user(), password(seed), seed.database());
+    FirstAnswer first = firstAnswer(seed.address(), credentials);
+    Discoverer discoverer = new Discoverer(address -> ask(address, credentials), addresses);
+    Discovered found =
+        DiscoveryForms.proposal(
+            form, discoverer.from(seed.address(), first.facts()), seesStandbys(first));
+    Stream<String> refusals =
+        Boolean.FALSE.equals(form.dryRun()) ? Stream.empty() : refusals(found.cluster());
+    return new Discovered(
+        found.cluster(),
+        found.complete(),
+        Stream.of(found.notes().stream(), missing(first).stream(), refusals)
+            .flatMap(notes -> notes)
+            .toList());
+  }
+
+  /** All that the deed would refuse is said before it. */
+  private Stream<String> refusals(ClusterForm cluster) {
+    try {
+      editor.edit(new CreateCluster(cluster), new Options(true, true), NOBODY);
+      return Stream.empty();
+    } catch (InvalidInputException refused) {
+      return refused.violations().stream()
+          .map(wrong -> REFUSED.formatted(wrong.field() + " " + wrong.reason()));
+    } catch (InventoryConflictException conflict) {
+      return Stream.of(REFUSED.formatted(conflict.getMessage()));
+    }
+  }
+
+  @Override
+  public Admission admission(
+      @Nullable String host, @Nullable Integer port, String user, String database) {
+    String anywhere = host == null ? "localhost" : host;
+    DeclaredNode server =
+        DiscoveryForms.seed(
+            new DiscoveryForm(
+                null, anywhere, port, database, user, null, null, null, null, null, null));
+    String own = host == null ? ownAddress() : ownAddress(server.address());
+    return Admission.of(server.user(), server.database(), own, server.address().port());
+  }
+
+  /** Who may not watch is not shown who streams from where: any server would seem to be alone. */
+  private static boolean seesStandbys(FirstAnswer answer) {
+    return answer.rights().stream().allMatch(each -> each.given() || !each.right().equals("watch"));
+  }
+
+  private record FirstAnswer(ServerFacts facts, List<NodeRight> rights) {}
+
+  /** Roles are the same on all servers of a cluster: the first speaks for all. */
+  private static Optional<String> missing(FirstAnswer answer) {
+    List<NodeRight> missing =
+        answer.rights().stream()
+            .filter(each -> !each.given() && !LEFT_OUT.contains(each.right()))
+            .toList();
+    if (missing.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "What the user may not do there, and how it is given: "
+            + missing.stream()
+                .map(each -> each.neededFor() + " (" + each.grant() + ")")
+                .collect(Collectors.joining("; ")));
+  }
+
+  private String password(DeclaredNode seed) {
+    try {
+      return switch (seed.secret()) {
+        case Secret.Plain(String password) -> password;
+        case Secret.Reference(String text) -> passwords.behind(text);
+        case Secret.Stored() ->
+            throw new InvalidInputException(
+                "password", "is missing; give password, or password_reference");
+      };
+    } catch (MissingSecretException missing) {
+      throw new InvalidInputException(
+          "password_reference", requireNonNullElse(missing.getMessage(), "leads nowhere"));
+    }
+  }
+
+  private FirstAnswer firstAnswer(HostPort address, Credentials credentials) {
+    addresses
+        .refusal(address.host())
+        .ifPresent(reason -> {
+          throw new InvalidInputException("host", reason);
+        });
+    try (Connection connection = connector.open(address, credentials, inventory.tls())) {
+      Optional<Violation> tooOld = ServerCheck.tooOld(address, connection);
+      if (tooOld.isPresent()) {
+        throw new InvalidInputException(tooOld.get().field(), tooOld.get().reason());
+      }
+      return new FirstAnswer(ServerQuestions.facts(connection), RightQuestions.ask(connection));
+    } catch (SQLException refused) {
+      Violation violation = ServerRefusal.explain(refused, address, credentials);
+      throw new InvalidInputException(violation.field(), violation.reason());
+    }
+  }
+
+  private Answer ask(HostPort address, Credentials credentials) {
+    Optional<String> forbidden = addresses.refusal(address.host());
+    if (forbidden.isPresent()) {
+      return new Answer.Silence(forbidden.get());
+    }
+    try (Connection connection = connector.open(address, credentials, inventory.tls())) {
+      return new Answer.Facts(ServerQuestions.facts(connection));
+    } catch (SQLException refused) {
+      return new Answer.Silence(ServerRefusal.explain(refused, address, credentials).reason());
+    }
+  }
+
+  /**
+   * Under which address a server sees this machine, unless something between them changes it. As
+   * the system's routes say: a connected datagram socket sends nothing (udp(7)).
+   */
+  private static String ownAddress(HostPort server) {
+    InetSocketAddress there = new InetSocketAddress(server.host(), server.port());
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(there);
+      return text(socket.getLocalAddress());
+    } catch (IOException | RuntimeException noRoute) {
+      return ownAddress();
+    }
+  }
+
+  /** One of those that this machine has; its own loopback where there is no other. */
+  private static String ownAddress() {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(it -> !it.isLoopbackAddress() && !it.isLinkLocalAddress())
+          .map(ServerDiscovery::text)
+          .min((one, other) -> Boolean.compare(one.contains(":"), other.contains(":")))
+          .orElse("127.0.0.1");
+    } catch (SocketException unknown) {
+      return "127.0.0.1";
+    }
+  }
+
+  /** Without the name of the interface, which follows a percent sign. */
+  private static String text(InetAddress address) {
+    return address.getHostAddress().split("%", 2)[0];
+  }
+}

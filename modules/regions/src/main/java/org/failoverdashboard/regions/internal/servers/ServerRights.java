@@ -1,0 +1,29 @@
+package org.failoverdashboard.regions.internal.servers;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.List;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeRight;
+import org.failoverdashboard.regions.api.NodeRights;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.RightQuestions;
+
+/** Asks over a connection of its own, made for the question. */
+@ApplicationScoped
+public class ServerRights implements NodeRights {
+  @Inject private Inventory inventory;
+  private final ServerConnector connector = new ServerConnector();
+
+  @Override
+  public List<NodeRight> of(String cluster, String name) {
+    Node node =
+        inventory
+            .cluster(cluster)
+            .flatMap(found -> found.node(name))
+            .orElseThrow(
+                () -> new NotInInventoryException("Cluster " + cluster + " has no node " + name));
+    return connector.at(node, inventory, RightQuestions::ask);
+  }
+}
