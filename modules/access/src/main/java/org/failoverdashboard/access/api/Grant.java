@@ -1,7 +1,10 @@
 package org.failoverdashboard.access.api;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,5 +38,15 @@ public record Grant(Role role, @Nullable String cluster) {
   /** Whether it counts there; what concerns no single cluster wants a grant for all. */
   boolean countsOn(@Nullable String where) {
     return cluster == null || cluster.equals(where);
+  }
+
+  /** As rights are stored: {@code viewer operator:orders}. */
+  public static String formatAll(List<Grant> grants) {
+    return grants.stream().map(Grant::format).collect(Collectors.joining(" "));
+  }
+
+  /** What no version of this program knows is no right. */
+  public static List<Grant> parseAll(String text) {
+    return Stream.of(text.split(" ", -1)).flatMap(each -> parse(each).stream()).toList();
   }
 }

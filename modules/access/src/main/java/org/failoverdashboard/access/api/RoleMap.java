@@ -101,8 +101,6 @@ public record RoleMap(Map<String, List<Grant>> byGroup) {
   }
 
   private static String written(Map.Entry<String, List<Grant>> each) {
-    return each.getKey()
-        + "="
-        + each.getValue().stream().map(Grant::format).collect(Collectors.joining(" "));
+    return each.getKey() + "=" + Grant.formatAll(each.getValue());
   }
 }

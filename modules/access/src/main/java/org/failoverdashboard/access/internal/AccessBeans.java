@@ -18,7 +18,6 @@ import org.failoverdashboard.access.domain.HashCost;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.access.domain.TemporaryPasswords;
 import org.failoverdashboard.regions.api.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.Time;
 
 /** Puts people together. */
@@ -31,12 +30,6 @@ class AccessBeans {
   @Singleton
   HashCost hashCost(@ConfigProperty(name = "failover.password.iterations") Optional<String> text) {
     return HashCost.of(text);
-  }
-
-  @Produces
-  @Singleton
-  PasswordHashing hashing(HashCost cost) {
-    return new PasswordHashing(new SecureRandom(), cost);
   }
 
   @Produces
@@ -61,7 +54,7 @@ class AccessBeans {
       PeopleStore store,
       KeyStore keyStore,
       KeyRing keys,
-      PasswordHashing hashing,
+      PasswordHasher hasher,
       Sessions sessions,
       Time time) {
     byte[] random = new byte[KEY_BYTES];
@@ -71,11 +64,11 @@ class AccessBeans {
     Account configured =
         password
             .filter(given -> !given.isEmpty())
-            .map(given -> ConfiguredAdmin.of(given, secret, hashing))
+            .map(given -> ConfiguredAdmin.of(given, secret, hasher))
             .orElse(null);
     return new Directory(
         () -> Accounts.of(store.all(), configured),
-        new PasswordMatcher(hashing.nobodys(), hashing::matches, random),
+        new PasswordMatcher(hasher.nobodys(), hasher::matches, random),
         keyStore::all,
         keys,
         name -> store.note(name, person -> person.signedIn(time.now())),
@@ -101,15 +94,9 @@ class AccessBeans {
     }
   }
 
-  void ready(
-      @Observes ControlDatabaseReady ready,
-      Directory directory,
-      PeopleStore store,
-      PasswordHashing hashing,
-      Ids ids,
-      Time time) {
+  void ready(@Observes ControlDatabaseReady ready, Directory directory, FirstAdmin first) {
     if (directory.configured() == null) {
-      new FirstAdmin(store, hashing, new SecureRandom(), ids, time).makeWhereNobodyIs();
+      first.makeWhereNobodyIs();
     }
     directory.refresh();
   }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.Grant;
-import org.failoverdashboard.access.domain.GrantList;
 import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.access.domain.KeySecret;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,7 @@ public class ApiKeyEntity {
     this.name = name;
     this.prefix = secret.prefix();
     this.hash = secret.hash();
-    this.grants = GrantList.format(grants);
+    this.grants = Grant.formatAll(grants);
     this.createdAt = createdAt;
     this.createdBy = createdBy;
     this.expiresAt = expiresAt;
@@ -87,7 +86,7 @@ public class ApiKeyEntity {
   }
 
   KeyAccount toAccount() {
-    List<Grant> granted = GrantList.parse(grants);
+    List<Grant> granted = Grant.parseAll(grants);
     KeyAccount.Secret previous =
         previousPrefix == null || previousHash == null || previousUntil == null
             ? null

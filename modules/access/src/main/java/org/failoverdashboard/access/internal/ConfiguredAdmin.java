@@ -27,10 +27,10 @@ final class ConfiguredAdmin {
   /**
    * @param secret of the program, 32 bytes
    */
-  static Account of(String password, byte[] secret, PasswordHashing hashing) {
+  static Account of(String password, byte[] secret, PasswordHasher hasher) {
     return new Account(
         FirstAdmin.NAME,
-        hashing.hashOfConfigured(password),
+        hasher.hashOfConfigured(password),
         List.of(Grant.everywhere(Role.ADMIN)),
         false,
         false,

@@ -1,5 +1,7 @@
 package org.failoverdashboard.access.internal;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -14,6 +16,7 @@ import org.failoverdashboard.regions.api.Time;
  * password is printed once, and has to be changed at the first sign-in. It does not expire: nobody
  * could give another one.
  */
+@Dependent
 final class FirstAdmin {
   static final String NAME = "admin";
 
@@ -21,29 +24,28 @@ final class FirstAdmin {
   private static final int PASSWORD_BYTES = 15;
 
   private final PeopleStore store;
-  private final PasswordHashing hashing;
-  private final SecureRandom random;
+  private final PasswordHasher hasher;
   private final Ids ids;
   private final Time time;
 
-  FirstAdmin(PeopleStore store, PasswordHashing hashing, SecureRandom random, Ids ids, Time time) {
+  @Inject
+  FirstAdmin(PeopleStore store, PasswordHasher hasher, Ids ids, Time time) {
     this.store = store;
-    this.hashing = hashing;
-    this.random = random;
+    this.hasher = hasher;
     this.ids = ids;
     this.time = time;
   }
 
   void makeWhereNobodyIs() {
     byte[] bytes = new byte[PASSWORD_BYTES];
-    random.nextBytes(bytes);
+    new SecureRandom().nextBytes(bytes);
     String password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     boolean made =
         store.createFirst(
             new PersonEntity(
                 ids.next(),
                 NAME,
-                hashing.hash(password),
+                hasher.hash(password),
                 List.of(Grant.everywhere(Role.ADMIN)),
                 time.now()));
     if (made) {

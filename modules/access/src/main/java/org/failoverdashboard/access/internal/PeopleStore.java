@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.domain.Account;
 import org.failoverdashboard.access.domain.Accounts;
-import org.failoverdashboard.access.domain.Admins;
+import org.failoverdashboard.access.domain.Accounts.Admins;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.NotInInventoryException;
 import org.jspecify.annotations.Nullable;

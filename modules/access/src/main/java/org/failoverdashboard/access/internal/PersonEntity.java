@@ -11,7 +11,6 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.domain.Account;
-import org.failoverdashboard.access.domain.GrantList;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code person}. */
@@ -94,7 +93,7 @@ public class PersonEntity {
   }
 
   final void may(List<Grant> granted) {
-    grants = GrantList.format(granted);
+    grants = Grant.formatAll(granted);
   }
 
   void disabled(boolean is) {
@@ -131,7 +130,7 @@ public class PersonEntity {
     return new Account(
         name,
         passwordHash,
-        GrantList.parse(grants),
+        Grant.parseAll(grants),
         mustChange,
         disabled,
         false,

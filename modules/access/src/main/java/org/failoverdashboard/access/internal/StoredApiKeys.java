@@ -18,7 +18,6 @@ import org.failoverdashboard.access.domain.KeyCheck;
 import org.failoverdashboard.access.domain.KeySecret;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.Time;
@@ -89,9 +88,7 @@ public class StoredApiKeys implements ApiKeys {
   }
 
   private <T> T ask(Supplier<T> question) {
-    if (!database.migrated()) {
-      throw new ControlDatabaseException(database.status().reason());
-    }
+    database.requireMigrated();
     T answer = question.get();
     directory.refresh();
     return answer;

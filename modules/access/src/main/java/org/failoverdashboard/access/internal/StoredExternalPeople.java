@@ -7,8 +7,8 @@ import java.util.Map;
 import org.failoverdashboard.access.api.ExternalPeople;
 import org.failoverdashboard.access.api.ExternalPeople.SignIn;
 import org.failoverdashboard.access.api.ExternalPerson;
+import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.domain.Account;
-import org.failoverdashboard.access.domain.GrantList;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
@@ -27,7 +27,7 @@ public class StoredExternalPeople implements ExternalPeople {
 
   @Override
   public SignIn arrived(ExternalPerson who) {
-    askable();
+    database.requireMigrated();
     PeopleStore.Came came =
         store.arrived(who, ids.next(), time.now(), arrived -> tell(arrived, who));
     return switch (came.how()) {
@@ -57,7 +57,7 @@ public class StoredExternalPeople implements ExternalPeople {
 
   @Override
   public void lostAllRights(String issuer, String subject) {
-    askable();
+    database.requireMigrated();
     boolean lost =
         store.lostAllRights(
             issuer,
@@ -70,12 +70,6 @@ public class StoredExternalPeople implements ExternalPeople {
                     new ExternalPerson(issuer, subject, name, List.of())));
     if (lost) {
       directory.refresh();
-    }
-  }
-
-  private void askable() {
-    if (!database.migrated()) {
-      throw new ControlDatabaseException(database.status().reason());
     }
   }
 
@@ -92,6 +86,6 @@ public class StoredExternalPeople implements ExternalPeople {
             "subject",
             who.subject(),
             "grants",
-            GrantList.format(who.grants())));
+            Grant.formatAll(who.grants())));
   }
 }

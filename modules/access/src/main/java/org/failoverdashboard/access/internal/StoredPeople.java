@@ -16,7 +16,6 @@ import org.failoverdashboard.access.domain.PersonCheck;
 import org.failoverdashboard.access.domain.TemporaryPasswords;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.Time;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public class StoredPeople implements People {
   @Inject private PeopleStore store;
   @Inject private Directory directory;
-  @Inject private PasswordHashing hashing;
+  @Inject private PasswordHasher hasher;
   @Inject private TemporaryPasswords given;
   @Inject private ControlDatabase database;
   @Inject private AccessEvents events;
@@ -49,7 +48,7 @@ public class StoredPeople implements People {
     PersonCheck.created(form);
     String name = String.valueOf(form.name());
     refuseConfigured(name, "is taken: the password of the configuration is that one's");
-    String hash = hashing.hash(String.valueOf(form.password()));
+    String hash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
     PersonEntity person =
         new PersonEntity(ids.next(), name, hash, PersonCheck.grants(form.grants()), now);
@@ -74,7 +73,7 @@ public class StoredPeople implements People {
             person.may(PersonCheck.grants(form.grants()));
           }
           if (form.password() != null) {
-            person.given(hashing.hash(form.password()), ends);
+            person.given(hasher.hash(form.password()), ends);
           }
           if (form.disabled() != null) {
             person.disabled(form.disabled());
@@ -122,7 +121,7 @@ public class StoredPeople implements People {
     if (directory.byPassword(name, old).isEmpty()) {
       throw new InvalidInputException("old_password", "is not your password");
     }
-    String hash = hashing.hash(wanted);
+    String hash = hasher.hash(wanted);
     write(
         name,
         person -> {
@@ -158,9 +157,7 @@ public class StoredPeople implements People {
   }
 
   private void ask(Runnable question) {
-    if (!database.migrated()) {
-      throw new ControlDatabaseException(database.status().reason());
-    }
+    database.requireMigrated();
     question.run();
     directory.refresh();
   }

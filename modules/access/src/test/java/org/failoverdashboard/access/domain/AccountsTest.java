@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.access.domain.Accounts.Admins;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,6 @@ package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,7 +14,7 @@ import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.domain.Account;
 import org.failoverdashboard.access.domain.Accounts;
-import org.failoverdashboard.access.domain.Admins;
+import org.failoverdashboard.access.domain.Accounts.Admins;
 import org.failoverdashboard.access.domain.HashCost;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.jspecify.annotations.Nullable;
@@ -54,15 +53,15 @@ class DirectoryTest {
 
   @Test
   void aWrongGuessAtTheConfiguredPasswordCostsAsMuchAsAnyOther() {
-    PasswordHashing hashing = new PasswordHashing(new SecureRandom(), new HashCost(1_000));
-    Account admin = ConfiguredAdmin.of("one password", new byte[32], hashing);
+    PasswordHasher hasher = new PasswordHasher(new HashCost(1_000));
+    Account admin = ConfiguredAdmin.of("one password", new byte[32], hasher);
 
     assertThat(directory(admin).byPassword(admin.name(), "wrong")).isEmpty();
 
     assertThat(compared).containsExactly(admin.hash(), NOBODYS);
-    assertThat(hashing.nobodys()).startsWith("PBKDF2WithHmacSHA512:1000:");
-    assertThat(hashing.matches("one password", admin.hash())).isTrue();
-    assertThat(hashing.matches("one password", hashing.nobodys())).isFalse();
+    assertThat(hasher.nobodys()).startsWith("PBKDF2WithHmacSHA512:1000:");
+    assertThat(hasher.matches("one password", admin.hash())).isTrue();
+    assertThat(hasher.matches("one password", hasher.nobodys())).isFalse();
   }
 
   @Test
@@ -140,9 +139,9 @@ class DirectoryTest {
 
   @Test
   void anotherConfiguredPasswordEndsTheTokensOfTheOneBefore() {
-    PasswordHashing hashing = new PasswordHashing(new SecureRandom(), new HashCost(1_000));
-    Account before = ConfiguredAdmin.of("one password", new byte[32], hashing);
-    Account after = ConfiguredAdmin.of("two password", new byte[32], hashing);
+    PasswordHasher hasher = new PasswordHasher(new HashCost(1_000));
+    Account before = ConfiguredAdmin.of("one password", new byte[32], hasher);
+    Account after = ConfiguredAdmin.of("two password", new byte[32], hasher);
 
     assertThat(directory(before).current("admin", before.stamp())).isPresent();
     assertThat(directory(after).current("admin", before.stamp())).isEmpty();

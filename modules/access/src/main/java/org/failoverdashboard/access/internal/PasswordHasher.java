@@ -1,5 +1,7 @@
 package org.failoverdashboard.access.internal;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -12,17 +14,18 @@ import org.failoverdashboard.access.domain.HashCost;
  * Hashes passwords by the JDK's PBKDF2. A hash names its own cost ({@code
  * PBKDF2WithHmacSHA512:210000:SALT:HASH}): another one later leaves the old hashes valid.
  */
-final class PasswordHashing {
+@Dependent
+final class PasswordHasher {
   private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
   private static final int PARTS = 4;
 
-  private final SecureRandom random;
+  private final SecureRandom random = new SecureRandom();
   private final int iterations;
 
-  PasswordHashing(SecureRandom random, HashCost cost) {
-    this.random = random;
+  @Inject
+  PasswordHasher(HashCost cost) {
     this.iterations = cost.iterations();
   }
 

@@ -2,13 +2,11 @@ package org.failoverdashboard.access.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.security.SecureRandom;
 import org.failoverdashboard.access.domain.HashCost;
 import org.junit.jupiter.api.Test;
 
-class PasswordHashingTest {
-  private final PasswordHashing cheap =
-      new PasswordHashing(new SecureRandom(), new HashCost(1_000));
+class PasswordHasherTest {
+  private final PasswordHasher cheap = new PasswordHasher(new HashCost(1_000));
 
   @Test
   void onlyTheRightPasswordMatches() {
@@ -23,7 +21,7 @@ class PasswordHashingTest {
 
   @Test
   void aHashNamesItsOwnCosts() {
-    PasswordHashing owasp = new PasswordHashing(new SecureRandom(), new HashCost(210_000));
+    PasswordHasher owasp = new PasswordHasher(new HashCost(210_000));
 
     assertThat(owasp.hash("correct horse")).startsWith("PBKDF2WithHmacSHA512:210000:");
     assertThat(owasp.matches("correct horse", cheap.hash("correct horse"))).isTrue();
