@@ -19,7 +19,8 @@ import org.failoverdashboard.failover.internal.FailoverAssembly;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.internal.ListenerAnnouncer;
+import org.failoverdashboard.monitoring.domain.ClusterWatch;
+import org.failoverdashboard.monitoring.domain.ViewEvents;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
 import org.failoverdashboard.regions.api.Cluster;
@@ -59,13 +60,11 @@ final class Observer implements AutoCloseable {
     this.monitoring =
         new MonitoringAssembly(
             inventory,
-            new ListenerAnnouncer(
+            new ClusterWatch.Events(
                 this::observed,
                 changed -> share(changed.view()),
                 listener,
-                settings.name(),
-                ids,
-                time),
+                new ViewEvents(settings.name(), ids, time)),
             threads,
             settings.name(),
             time);

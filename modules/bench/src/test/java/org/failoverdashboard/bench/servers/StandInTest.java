@@ -16,7 +16,7 @@ import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.monitoring.domain.Announcer;
+import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.SystemTime;

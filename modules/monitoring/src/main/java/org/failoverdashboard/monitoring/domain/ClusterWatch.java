@@ -1,26 +1,33 @@
 package org.failoverdashboard.monitoring.domain;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.ClusterView;
+import org.failoverdashboard.monitoring.api.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.NodeView;
 import org.failoverdashboard.monitoring.api.Observation;
+import org.failoverdashboard.monitoring.api.ProbeResult;
+import org.failoverdashboard.monitoring.api.ServerState;
 import org.failoverdashboard.monitoring.api.Succession;
 import org.failoverdashboard.monitoring.api.TimelineHistory;
 import org.failoverdashboard.monitoring.api.WriteCheck;
 import org.failoverdashboard.monitoring.api.Writes;
 import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.HostPort;
 import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Time;
@@ -43,6 +50,7 @@ public final class ClusterWatch {
   private static final Duration FRESH = Duration.ofMillis(1_500);
 
   private final Announcer announcer;
+  private final Consumer<ClusterObservations> signOfLife;
   private final Time time;
   private final PrimaryPositions positions = new PrimaryPositions();
   private final ReentrantLock changing = new ReentrantLock();
@@ -50,14 +58,50 @@ public final class ClusterWatch {
   /** Written under the lock only. */
   private volatile Known known;
 
+  private volatile boolean closed;
+
+  /** A watch that asks for no sign of life itself. */
   public ClusterWatch(Cluster cluster, Announcer announcer, Time time) {
+    this(cluster, announcer, _ -> {}, time);
+  }
+
+  /**
+   * @param signOfLife asks a silent primary for one, as {@link ReceiverTimeouts} does; returns at
+   *     once
+   */
+  public ClusterWatch(
+      Cluster cluster, Announcer announcer, Consumer<ClusterObservations> signOfLife, Time time) {
     this.announcer = announcer;
+    this.signOfLife = signOfLife;
     this.time = time;
     ClusterObservations nothing =
         new ClusterObservations(
             cluster, cluster.nodes().stream().map(NodeObservations::none).toList());
     Diagnosis diagnosis = Diagnoser.diagnose(nothing, time.nanoTime());
     this.known = new Known(nothing, view(nothing, diagnosis, null));
+  }
+
+  /**
+   * Where the results of a node's probes go.
+   *
+   * @param observer the name under which they are recorded
+   * @param answered is given each answer once it is announced
+   */
+  public NodeMonitor.Sink sink(NodeId node, String observer, Consumer<ServerState> answered) {
+    return (result, atNanos) -> {
+      if (closed) {
+        return;
+      }
+      observed(new Observation(node, observer, time.now(), atNanos, result));
+      if (result instanceof ProbeResult.Answered answer) {
+        answered.accept(answer.state());
+      }
+    };
+  }
+
+  /** The cluster left the inventory: a probe that is under way still is not announced. */
+  public void close() {
+    closed = true;
   }
 
   public void observed(Observation observation) {
@@ -189,6 +233,7 @@ public final class ClusterWatch {
     ClusterView view = view(seen, diagnosis, before);
     known = new Known(seen, view);
     announcer.observed(new ClusterObserved(seen, diagnosis));
+    signOfLife.accept(seen);
     if (!view.equals(before)) {
       announcer.changed(before, view);
     }
@@ -232,5 +277,50 @@ public final class ClusterWatch {
     return unpublished && seen.complete() && writers.size() == 1
         ? writers.getFirst().node().id()
         : seen.successor();
+  }
+
+  /** Who is told what monitoring sees; returns at once. */
+  public interface Announcer {
+    /** After every observation. */
+    void observed(ClusterObserved observed);
+
+    /** When the view differs from the one before. */
+    void changed(ClusterView before, ClusterView after);
+  }
+
+  /**
+   * Announces by events, on this thread; in the container they are CDI's.
+   *
+   * <p>Invariant: a listener that fails never ends the watching: its error is logged and goes no
+   * further.
+   */
+  public record Events(
+      Consumer<ClusterObserved> onObserved,
+      Consumer<ClusterViewChanged> onChanged,
+      Consumer<DomainEvent> onHappened,
+      ViewEvents viewEvents)
+      implements Announcer {
+    private static final Logger LOG = System.getLogger(ClusterWatch.class.getName());
+
+    @Override
+    public void observed(ClusterObserved seen) {
+      fire(onObserved, seen);
+    }
+
+    @Override
+    public void changed(ClusterView before, ClusterView after) {
+      fire(onChanged, new ClusterViewChanged(after));
+      for (DomainEvent event : viewEvents.between(before, after)) {
+        fire(onHappened, event);
+      }
+    }
+
+    private static <T> void fire(Consumer<T> listeners, T event) {
+      try {
+        listeners.accept(event);
+      } catch (RuntimeException failure) {
+        LOG.log(Level.ERROR, "A listener failed on " + event.getClass().getSimpleName(), failure);
+      }
+    }
   }
 }

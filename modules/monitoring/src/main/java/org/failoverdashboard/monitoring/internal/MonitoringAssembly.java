@@ -5,7 +5,7 @@ import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.monitoring.domain.Announcer;
+import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.regions.api.Turns;

@@ -12,6 +12,8 @@ import org.failoverdashboard.monitoring.api.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.domain.ClusterWatch;
+import org.failoverdashboard.monitoring.domain.ViewEvents;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.Inventory;
@@ -33,8 +35,9 @@ class MonitoringBeans {
       @ConfigProperty(name = "failover.observer") String observer,
       Ids ids,
       Time time) {
-    ListenerAnnouncer announcer =
-        new ListenerAnnouncer(observed::fire, changed::fire, happened::fire, observer, ids, time);
+    ClusterWatch.Events announcer =
+        new ClusterWatch.Events(
+            observed::fire, changed::fire, happened::fire, new ViewEvents(observer, ids, time));
     return new MonitoringAssembly(inventory, announcer, threads, observer, time);
   }
 

@@ -23,14 +23,13 @@ import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Observation;
 import org.failoverdashboard.monitoring.api.ProbeResult;
 import org.failoverdashboard.monitoring.api.ServerSettings;
 import org.failoverdashboard.monitoring.api.ServerState;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.monitoring.api.WriteCheck;
-import org.failoverdashboard.monitoring.domain.Announcer;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
+import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
@@ -48,10 +47,10 @@ import org.failoverdashboard.regions.api.Turns;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one monitor for each node of the inventory, and answers what they see. */
-final class Monitors implements LiveState, Watching, Announcer {
-  private record Running(Node node, Policy policy, Thread thread) {}
+final class Monitors implements LiveState, Watching {
+  private record NodeThread(Node node, Policy policy, Thread thread) {}
 
-  private record Writing(Policy policy, Thread thread) {}
+  private record WriteThread(Policy policy, Thread thread) {}
 
   private final Inventory inventory;
   private final NodeConnector connector;
@@ -65,8 +64,8 @@ final class Monitors implements LiveState, Watching, Announcer {
   private final TimelineReader histories;
   private final ReceiverTimeouts receiverTimeouts;
   private final Sluice sluice = new Sluice();
-  private final Map<NodeId, Running> running = new ConcurrentHashMap<>();
-  private final Map<ClusterId, Writing> writing = new ConcurrentHashMap<>();
+  private final Map<NodeId, NodeThread> running = new ConcurrentHashMap<>();
+  private final Map<ClusterId, WriteThread> writing = new ConcurrentHashMap<>();
 
   /** When each server was started, as it said last. */
   private final Map<NodeId, Instant> started = new ConcurrentHashMap<>();
@@ -95,17 +94,25 @@ final class Monitors implements LiveState, Watching, Announcer {
   /** Starts, changes and stops monitors so that they fit the inventory. Safe to repeat. */
   synchronized void reconcile() {
     List<Cluster> clusters = inventory.clusters();
-    watches.keySet().retainAll(clusters.stream().map(Cluster::id).collect(toSet()));
+    Set<ClusterId> declared = clusters.stream().map(Cluster::id).collect(toSet());
+    watches.forEach((id, watch) -> {
+      if (!declared.contains(id)) {
+        watch.close();
+        watches.remove(id);
+      }
+    });
     Set<NodeId> wanted = new HashSet<>();
     for (Cluster cluster : clusters) {
-      watches
-          .computeIfAbsent(cluster.id(), id -> new ClusterWatch(cluster, this, time))
-          .changed(cluster);
+      ClusterWatch watch =
+          watches.computeIfAbsent(
+              cluster.id(),
+              _ -> new ClusterWatch(cluster, announcer, receiverTimeouts::observed, time));
+      watch.changed(cluster);
       for (Node node : cluster.nodes()) {
         wanted.add(node.id());
-        watch(cluster, node);
+        monitor(watch, cluster, node);
       }
-      tryWrites(cluster);
+      tryWrites(watch, cluster);
     }
     for (ClusterId gone : List.copyOf(writing.keySet())) {
       if (!watches.containsKey(gone)) {
@@ -187,8 +194,8 @@ final class Monitors implements LiveState, Watching, Announcer {
     }
   }
 
-  private void watch(Cluster cluster, Node node) {
-    Running current = running.get(node.id());
+  private void monitor(ClusterWatch watch, Cluster cluster, Node node) {
+    NodeThread current = running.get(node.id());
     if (current != null
         && current.node().equals(node)
         && current.policy().equals(cluster.policy())) {
@@ -196,12 +203,7 @@ final class Monitors implements LiveState, Watching, Announcer {
     }
     stop(node.id());
     JdbcNode server = new JdbcNode(node, connector, sluice, probe);
-    NodeMonitor monitor =
-        new NodeMonitor(
-            server,
-            cluster.policy(),
-            (result, atNanos) -> record(cluster.id(), node, result, atNanos),
-            time);
+    NodeMonitor monitor = new NodeMonitor(server, cluster.policy(), sink(watch, node), time);
     Thread thread =
         startThread(
             "watch-" + cluster.name() + "-" + node.name(),
@@ -209,18 +211,17 @@ final class Monitors implements LiveState, Watching, Announcer {
               server.awaitTurn();
               monitor.run();
             }));
-    running.put(node.id(), new Running(node, cluster.policy(), thread));
+    running.put(node.id(), new NodeThread(node, cluster.policy(), thread));
   }
 
-  private void tryWrites(Cluster cluster) {
+  private void tryWrites(ClusterWatch watch, Cluster cluster) {
     Policy policy = cluster.policy();
-    Writing current = writing.get(cluster.id());
+    WriteThread current = writing.get(cluster.id());
     if (current != null && current.policy().equals(policy)) {
       return;
     }
     stopWrites(cluster.id());
-    ClusterWatch watch = watches.get(cluster.id());
-    if (watch == null || policy.writeProbeInterval().isZero()) {
+    if (policy.writeProbeInterval().isZero()) {
       return;
     }
     WriteProbe writes =
@@ -231,47 +232,34 @@ final class Monitors implements LiveState, Watching, Announcer {
             (node, check) -> watch.checked(node.id(), check),
             time);
     Thread thread = startThread("write-" + cluster.name(), untilInterrupted(writes::run));
-    writing.put(cluster.id(), new Writing(policy, thread));
+    writing.put(cluster.id(), new WriteThread(policy, thread));
   }
 
   private void stopWrites(ClusterId cluster) {
-    Writing writes = writing.remove(cluster);
+    WriteThread writes = writing.remove(cluster);
     if (writes != null) {
       writes.thread().interrupt();
     }
   }
 
   private void stop(NodeId node) {
-    Running monitor = running.remove(node);
+    NodeThread monitor = running.remove(node);
     if (monitor != null) {
       monitor.thread().interrupt();
     }
   }
 
-  private void record(ClusterId cluster, Node node, ProbeResult result, long atNanos) {
-    ClusterWatch watch = watches.get(cluster);
-    if (watch == null) {
-      return;
-    }
-    watch.observed(new Observation(node.id(), observer, time.now(), atNanos, result));
-    if (result instanceof ProbeResult.Answered answered && answered.state().timeline() > 0) {
-      histories.seenOn(
-          node, answered.state().timeline(), (read, history) -> watch.told(read.id(), history));
+  private NodeMonitor.Sink sink(ClusterWatch watch, Node node) {
+    return watch.sink(node.id(), observer, state -> answered(watch, node, state));
+  }
+
+  private void answered(ClusterWatch watch, Node node, ServerState state) {
+    if (state.timeline() > 0) {
+      histories.seenOn(node, state.timeline(), (read, history) -> watch.told(read.id(), history));
       if (watch.observations().cluster().nodes().size() > 1) {
-        warmIfRestarted(node, answered.state());
+        warmIfRestarted(node, state);
       }
     }
-  }
-
-  @Override
-  public void observed(ClusterObserved observed) {
-    announcer.observed(observed);
-    receiverTimeouts.observed(observed.observations());
-  }
-
-  @Override
-  public void changed(ClusterView before, ClusterView after) {
-    announcer.changed(before, after);
   }
 
   @Override
@@ -338,7 +326,10 @@ final class Monitors implements LiveState, Watching, Announcer {
     long sent = time.nanoTime();
     try {
       ServerState state = control.with(node, timeout, probe::look);
-      record(cluster, node, new ProbeResult.Answered(state), sent);
+      ClusterWatch watch = watches.get(cluster);
+      if (watch != null) {
+        sink(watch, node).observed(new ProbeResult.Answered(state), sent);
+      }
       return Optional.of(state);
     } catch (SQLException noAnswer) {
       reconsider();

@@ -14,6 +14,7 @@ import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.FailureKind;
 import org.failoverdashboard.monitoring.api.Observation;
 import org.failoverdashboard.monitoring.api.ProbeResult;
+import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.junit.jupiter.api.AfterEach;

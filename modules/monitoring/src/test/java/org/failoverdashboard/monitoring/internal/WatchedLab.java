@@ -24,7 +24,7 @@ import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.monitoring.domain.Announcer;
+import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.Policy;
 import org.failoverdashboard.regions.api.PolicyField;

@@ -44,7 +44,7 @@ final class HeardSights implements Sights {
   /** Takes in a message of the topic; one that cannot be read is passed over. */
   void heard(String message) {
     try {
-      Sight sight = SightReader.read(message);
+      Sight sight = SharedDocument.sight(message);
       if (!sight.observer().equals(self)) {
         take(sight);
       }

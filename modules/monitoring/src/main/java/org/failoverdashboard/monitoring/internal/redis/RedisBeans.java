@@ -17,6 +17,7 @@ import org.failoverdashboard.monitoring.api.SightChanged;
 import org.failoverdashboard.monitoring.api.Sights;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.monitoring.internal.MonitoringTimers;
+import org.failoverdashboard.monitoring.internal.redis.Outbox.News;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.InventoryChanged;
 import org.failoverdashboard.regions.api.Time;

@@ -1,6 +1,7 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -9,12 +10,19 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterView;
+import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.FailureKind;
 import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.Sight;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.NodeId;
@@ -70,5 +78,52 @@ record SharedDocument(String observer, Instant at, ClusterView view, List<Unusab
         .map(failed ->
             new Unusable(
                 node.node().id(), failed.kind(), now.minus(Duration.ofNanos(nowNanos - since))));
+  }
+
+  /**
+   * Reads one as far as it is needed: another version of the program may say more, or know kinds
+   * that this one does not.
+   *
+   * @throws IllegalArgumentException when it is no such document
+   */
+  static Sight sight(String json) {
+    try {
+      JsonNode document = JSON.readTree(json);
+      JsonNode view = document.path("view");
+      Map<String, String> names = new HashMap<>();
+      view.path("nodes").forEach(n -> names.put(n.path("id").asText(), n.path("name").asText()));
+      return new Sight(
+          document.path("observer").asText(),
+          new ClusterId(UUID.fromString(view.path("id").asText())),
+          view.path("name").asText(),
+          view.path("term").asLong(),
+          kind(Diagnosis.Kind.class, view.path("diagnosis"), Diagnosis.Kind.UNKNOWN),
+          view.path("diagnosis").path("evidence").asText(),
+          unusable(document.path("unusable"), names),
+          Duration.ZERO);
+    } catch (JsonProcessingException | DateTimeParseException malformed) {
+      throw new IllegalArgumentException("not what an observer tells", malformed);
+    }
+  }
+
+  private static List<Sight.Unusable> unusable(JsonNode all, Map<String, String> names) {
+    List<Sight.Unusable> unusable = new ArrayList<>();
+    for (JsonNode one : all) {
+      String id = one.path("node").asText();
+      unusable.add(
+          new Sight.Unusable(
+              names.getOrDefault(id, id),
+              kind(FailureKind.class, one, FailureKind.ERROR),
+              Instant.parse(one.path("since").asText())));
+    }
+    return unusable;
+  }
+
+  private static <E extends Enum<E>> E kind(Class<E> type, JsonNode holder, E otherwise) {
+    try {
+      return Enum.valueOf(type, holder.path("kind").asText());
+    } catch (IllegalArgumentException ofAnotherVersion) {
+      return otherwise;
+    }
   }
 }

@@ -81,4 +81,17 @@ final class LabLine {
         .map(it -> it.getKey() + "=" + URLEncoder.encode(it.getValue(), StandardCharsets.UTF_8))
         .collect(Collectors.joining("&", "?", ""));
   }
+
+  /** The lab does not answer, or not as asked; the message is a sentence for people. */
+  static final class LabRefusedException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    LabRefusedException(String sentence) {
+      super(sentence);
+    }
+
+    LabRefusedException(String sentence, Throwable cause) {
+      super(sentence, cause);
+    }
+  }
 }

@@ -9,6 +9,7 @@ import org.failoverdashboard.monitoring.api.SimulatedFault;
 import org.failoverdashboard.monitoring.api.Simulation;
 import org.failoverdashboard.monitoring.api.Simulation.Place;
 import org.failoverdashboard.monitoring.api.SimulationTarget;
+import org.failoverdashboard.monitoring.internal.simulation.LabLine.LabRefusedException;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.Time;

@@ -19,6 +19,7 @@ import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.monitoring.domain.Overlay;
 import org.failoverdashboard.monitoring.domain.SimulationCheck;
 import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
+import org.failoverdashboard.monitoring.internal.simulation.LabLine.LabRefusedException;
 import org.failoverdashboard.monitoring.internal.simulation.SimulationStore.End;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -216,9 +217,7 @@ final class RunningSimulations implements Simulations {
   }
 
   private <T> T asking(Question<T> question) {
-    if (!around.control().migrated()) {
-      throw new ControlDatabaseException(around.control().status().reason());
-    }
+    around.control().requireMigrated();
     try {
       return question.ask();
     } catch (SQLException e) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.internal.redis.Outbox.News;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.junit.jupiter.api.Test;
 

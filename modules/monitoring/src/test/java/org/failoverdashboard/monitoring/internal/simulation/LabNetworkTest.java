@@ -22,6 +22,7 @@ import org.failoverdashboard.monitoring.api.SimulatedFault;
 import org.failoverdashboard.monitoring.api.Simulation;
 import org.failoverdashboard.monitoring.api.Simulation.Place;
 import org.failoverdashboard.monitoring.api.SimulationTarget;
+import org.failoverdashboard.monitoring.internal.simulation.LabLine.LabRefusedException;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.junit.jupiter.api.AfterEach;

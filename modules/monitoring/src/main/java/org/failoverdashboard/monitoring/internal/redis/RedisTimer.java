@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.Turns;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-public class LiveSharing {
+public class RedisTimer {
   private static final int TURNS = 20;
 
   /** Each cluster has its turn three times before what is shared of it expires. */
