@@ -28,7 +28,7 @@ import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.web.access.Backers;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.live.SimulationItem;
+import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 

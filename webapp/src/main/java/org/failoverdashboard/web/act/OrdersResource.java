@@ -27,7 +27,7 @@ import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.web.access.Backers;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.live.SimulationItem;
+import org.failoverdashboard.web.live.status.SimulationItem;
 import org.jspecify.annotations.Nullable;
 
 /** Orders: recorded by whichever observer is asked, carried out by the one that leads. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +18,9 @@ final class Arrivals {
   /** Nobody else is told anything while so many are greeted. */
   private static final int AT_ONCE = 50;
 
-  private final LatestMessages backlog;
+  private final Message.Latest backlog;
   private final Snapshots snapshots;
-  private final MessageWriter writer;
+  private final Message.Writer writer;
 
   /** Each with what it has seen. */
   private final Map<BrowserChannel, Optional<Change.Seen>> waiting = new LinkedHashMap<>();
@@ -27,7 +28,7 @@ final class Arrivals {
   /** The numbers of an epoch, up to now. */
   record Now(String epoch, long seq) {}
 
-  Arrivals(LatestMessages backlog, Snapshots snapshots, MessageWriter writer) {
+  Arrivals(Message.Latest backlog, Snapshots snapshots, Message.Writer writer) {
     this.backlog = backlog;
     this.snapshots = snapshots;
     this.writer = writer;

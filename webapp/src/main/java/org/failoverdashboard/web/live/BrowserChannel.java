@@ -4,6 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.failoverdashboard.access.api.Visible;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,7 @@ final class BrowserChannel {
   private final Wire wire;
   private final Visible visible;
   private final Room room;
-  private final LatestMessages waiting;
+  private final Message.Latest waiting;
   private final Listener listener;
   private final AtomicInteger signals = new AtomicInteger();
   private volatile boolean inFlight;
@@ -77,7 +79,7 @@ final class BrowserChannel {
     this.wire = wire;
     this.visible = visible;
     this.room = room;
-    this.waiting = new LatestMessages(room.messages());
+    this.waiting = new Message.Latest(room.messages());
     this.listener = listener;
   }
 
@@ -216,5 +218,23 @@ final class BrowserChannel {
     }
     inFlight = false;
     pump();
+  }
+
+  /** The way to one browser. */
+  interface Wire {
+    /** "Try again later" (IANA WebSocket close codes): the client may return at once. */
+    int TRY_AGAIN_LATER = 1013;
+
+    /**
+     * Sends without waiting; not called again before {@code done} was.
+     *
+     * @param next asked once, on any thread, when it is this browser's turn: what has changed until
+     *     then goes with it; null when there is nothing to send any more
+     * @param done called once, on any thread, perhaps before this returns; with the failure, or
+     *     null
+     */
+    void send(Supplier<@Nullable Frame> next, Consumer<@Nullable Throwable> done);
+
+    void close(int code, String reason);
   }
 }

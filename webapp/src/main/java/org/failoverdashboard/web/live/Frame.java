@@ -1,11 +1,17 @@
 package org.failoverdashboard.web.live;
 
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.Collectors;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +24,12 @@ final class Frame {
    * thousand of them piece by piece.
    */
   static final int LONGEST = 65_536;
+
+  /** The subprotocol of browsers that unpack: plain text comes in text frames, packed in binary. */
+  static final String PACKED_PROTOCOL = "failover.packed.v1";
+
+  /** In characters: what is shorter is not worth the work of either side. */
+  private static final int WORTH_PACKING = 512;
 
   private final List<Message> messages;
   private final String text;
@@ -62,7 +74,7 @@ final class Frame {
     return split(messages, true);
   }
 
-  /** The same for one browser only. */
+  /** Like {@link #split(List)}, for one browser only: these are never packed. */
   static List<Frame> splitForOne(List<Message> messages) {
     return split(messages, false);
   }
@@ -127,14 +139,17 @@ final class Frame {
     return text;
   }
 
-  /** What goes over the wire to who unpacks; empty where the text is the better way. */
+  /**
+   * The text deflated (RFC 1951, no header), once for all browsers that unpack: what a change costs
+   * is its way to a thousand of them, byte by byte. Empty where the text is the better way.
+   */
   Optional<ByteBuffer> packed() {
-    if (!shared || !Packed.isWorthwhile(text)) {
+    if (!shared || text.length() < WORTH_PACKING) {
       return Optional.empty();
     }
     ByteBuffer known = packed;
     if (known == null) {
-      known = Packed.of(text);
+      known = deflated(text);
       packed = known;
     }
     return Optional.of(known.duplicate());
@@ -143,5 +158,23 @@ final class Frame {
   /** When the oldest of the changes in it became known, by the monotonic clock. */
   long sinceNanos() {
     return messages.getFirst().sinceNanos();
+  }
+
+  /**
+   * Outside the heap, from where it is sent: the container would copy it there for each browser.
+   */
+  private static ByteBuffer deflated(String text) {
+    Deflater deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+    try {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() / 4);
+      try (DeflaterOutputStream packing = new DeflaterOutputStream(bytes, deflater)) {
+        packing.write(text.getBytes(StandardCharsets.UTF_8));
+      }
+      return ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()).flip();
+    } catch (IOException impossible) {
+      throw new UncheckedIOException("memory does not take bytes", impossible);
+    } finally {
+      deflater.end();
+    }
   }
 }

@@ -14,7 +14,7 @@ public class LiveAddress implements ServerApplicationConfig {
   public Set<ServerEndpointConfig> getEndpointConfigs(Set<Class<? extends Endpoint>> found) {
     return Set.of(
         ServerEndpointConfig.Builder.create(LiveEndpoint.class, PATH)
-            .subprotocols(List.of(Packed.PROTOCOL))
+            .subprotocols(List.of(Frame.PACKED_PROTOCOL))
             .build());
   }
 

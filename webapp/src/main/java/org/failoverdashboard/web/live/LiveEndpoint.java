@@ -5,19 +5,26 @@ import jakarta.inject.Inject;
 import jakarta.websocket.CloseReason;
 import jakarta.websocket.Endpoint;
 import jakarta.websocket.EndpointConfig;
+import jakarta.websocket.RemoteEndpoint;
 import jakarta.websocket.Session;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.failoverdashboard.web.access.LiveSessions;
+import org.failoverdashboard.web.live.BrowserChannel.Wire;
+import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /ws/v1/live}: a snapshot, then every change. A browser that returns says with {@code
  * ?epoch=&since=} what it saw last and is sent what it missed, or a snapshot where that is unknown.
  * Whoever opens it was identified, and its origin checked, like any request; what they may is asked
- * again as long as it is open. Who offers the subprotocol {@value Packed#PROTOCOL} gets what is
- * long in binary frames, deflated.
+ * again as long as it is open. Who offers the subprotocol {@value Frame#PACKED_PROTOCOL} gets what
+ * is long in binary frames, deflated.
  *
  * <p>Nobody has anything to say here, and whoever does is cut off. The container keeps a message
  * until it is whole, and bounds only its parts; so it is asked for parts. For a class with
@@ -77,5 +84,66 @@ public class LiveEndpoint extends Endpoint {
   private static @Nullable String first(Map<String, List<String>> parameters, String name) {
     List<String> values = parameters.get(name);
     return values == null || values.isEmpty() ? null : values.getFirst();
+  }
+
+  /**
+   * A WebSocket session as a way to a browser. Each frame is written by a virtual thread, which
+   * waits where the browser does not read: the container's own way of sending without waiting wakes
+   * two threads of the operating system for each frame, and that took more than the sending.
+   */
+  private static final class SessionWire implements Wire {
+
+    private final Session session;
+    private final RemoteEndpoint.Basic remote;
+    private final boolean unpacks;
+
+    SessionWire(Session session) {
+      this.session = session;
+      this.remote = session.getBasicRemote();
+      this.unpacks = session.getNegotiatedSubprotocol().equals(Frame.PACKED_PROTOCOL);
+    }
+
+    @Override
+    public void send(Supplier<@Nullable Frame> next, Consumer<@Nullable Throwable> done) {
+      Thread.ofVirtual().name("push").start(() -> done.accept(write(next)));
+    }
+
+    /**
+     * What went wrong, whatever it was: else it would wait for its end; null when it was written.
+     */
+    private @Nullable Throwable write(Supplier<@Nullable Frame> next) {
+      try {
+        Frame frame = next.get();
+        if (frame != null) {
+          write(frame);
+        }
+        return null;
+      } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+        return failure;
+      }
+    }
+
+    private void write(Frame frame) throws IOException {
+      Optional<ByteBuffer> packed = unpacks ? frame.packed() : Optional.empty();
+      if (packed.isPresent()) {
+        remote.sendBinary(packed.get());
+      } else {
+        remote.sendText(frame.text());
+      }
+    }
+
+    /** On a thread of its own, too: to say good-bye may have to wait for what is being written. */
+    @Override
+    public void close(int code, String reason) {
+      Thread.ofVirtual().name("close").start(() -> end(code, reason));
+    }
+
+    private void end(int code, String reason) {
+      try {
+        session.close(new CloseReason(CloseReason.CloseCodes.getCloseCode(code), reason));
+      } catch (IOException | IllegalStateException gone) {
+        LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was gone before its end", gone);
+      }
+    }
   }
 }

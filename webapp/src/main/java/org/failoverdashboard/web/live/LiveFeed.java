@@ -12,10 +12,23 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.live.Message.Audience;
+import org.failoverdashboard.web.live.Pacer.NumbersBudget;
+import org.failoverdashboard.web.live.Pacer.Rhythm;
+import org.failoverdashboard.web.live.Push.NodeNumbers;
+import org.failoverdashboard.web.live.Push.ObserverHead;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
+import org.failoverdashboard.web.live.status.Picture;
+import org.failoverdashboard.web.live.status.Picture.Degraded;
+import org.failoverdashboard.web.live.status.Pictures;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers the changes, writes each as JSON once, and gives them to every channel in rounds: the
@@ -37,7 +50,7 @@ final class LiveFeed {
   private static final Duration LONGEST_SESSION = Duration.ofHours(1);
 
   private final String run;
-  private final MessageWriter writer;
+  private final Message.Writer writer;
   private final Arrivals arrivals;
   private final Time time;
 
@@ -47,7 +60,7 @@ final class LiveFeed {
   /** What those see who do not see everything; a round is put together for each of them. */
   private final Set<Visible> partial = new HashSet<>();
 
-  private final LatestMessages backlog = new LatestMessages(BACKLOG);
+  private final Message.Latest backlog = new Message.Latest(BACKLOG);
   private final List<Message> outgoing = new ArrayList<>();
   private final Pacer pacer = new Pacer(PAUSE);
   private final Rhythm rhythm = new Rhythm();
@@ -70,7 +83,7 @@ final class LiveFeed {
   LiveFeed(String epoch, Function<Visible, Picture> picture, ObjectMapper json, Time time) {
     this.run = epoch;
     this.epoch = epoch;
-    this.writer = new MessageWriter(json, time);
+    this.writer = new Message.Writer(json, time);
     this.arrivals = new Arrivals(backlog, new Snapshots(picture, writer), writer);
     this.time = time;
   }
@@ -93,11 +106,8 @@ final class LiveFeed {
           send(place(), ofEvent(event), since, (n, at) -> new Push.OfEvent(n, at, event));
       case Change.InventoryMoved() -> restart();
       case Change.ObserversMoved(var all, long since) -> observersMoved(all, since);
-      case Change.SightMoved(String observer, var sees, long since) -> {
-        if (told.moved(observer, sees)) {
-          sendSight(observer, sees, since);
-        }
-      }
+      case Change.SightMoved(String observer, var sight, long since) ->
+          sightMoved(observer, sight, since);
       case Change.Tick(var parts) -> tick(parts);
       case Change.Joined(BrowserChannel channel, Change.Seen seen) -> arrivals.add(channel, seen);
       case Change.Left(BrowserChannel channel) -> {
@@ -220,7 +230,9 @@ final class LiveFeed {
           sinceNanos,
           (n, at) -> new Push.OfObservers(n, at, heads));
     }
-    told.moved(all).forEach(it -> sendSight(it.observer(), it.sees(), sinceNanos));
+    for (ObserverStatus observer : all) {
+      observer.sees().forEach(sight -> sightMoved(observer.name(), sight, sinceNanos));
+    }
   }
 
   private void sendCluster(ClusterView view, long sinceNanos) {
@@ -232,17 +244,20 @@ final class LiveFeed {
         (n, at) -> new Push.OfCluster(n, at, cluster));
   }
 
-  private void sendSight(String observer, ObserverStatus.Sees sees, long sinceNanos) {
+  private void sightMoved(String observer, SightItem sight, long sinceNanos) {
+    if (!told.moved(observer, sight)) {
+      return;
+    }
     send(
-        "sees:" + observer + ":" + sees.cluster(),
-        Audience.of(sees.cluster()),
+        "sees:" + observer + ":" + sight.cluster(),
+        Audience.of(sight.cluster()),
         sinceNanos,
-        (n, at) -> new Push.OfSight(n, at, observer, sees));
+        (n, at) -> new Push.OfSight(n, at, observer, sight));
   }
 
   /** With the next round. */
   private void send(
-      String key, Audience audience, long sinceNanos, MessageWriter.Numbered numbered) {
+      String key, Audience audience, long sinceNanos, Message.Writer.Numbered numbered) {
     seq++;
     Message message = writer.write(key, seq, sinceNanos, numbered).to(audience);
     backlog.put(message);
@@ -292,7 +307,88 @@ final class LiveFeed {
     return write(NUMBERS, (n, at) -> new Push.OfNumbers(n, at, numbers)).to(Audience.just(visible));
   }
 
-  private Message write(String key, MessageWriter.Numbered numbered) {
+  private Message write(String key, Message.Writer.Numbered numbered) {
     return writer.write(key, seq, time.nanoTime(), numbered);
+  }
+
+  /**
+   * What was told of the observers, so that only what is new is told again: their ages grow all the
+   * time, and each of them sees every cluster. It is used by one thread.
+   */
+  private static final class ToldObservers {
+    private List<ObserverHead> heads = List.of();
+    private final Map<String, Map<String, SightItem>> seen = new HashMap<>();
+
+    /** Whether who watches or leads differs from what was told last; then this counts as told. */
+    boolean headsMoved(List<ObserverStatus> all) {
+      List<ObserverHead> now =
+          all.stream().map(observer -> ObserverHead.of(observer).essence()).toList();
+      boolean moved = !now.equals(heads);
+      heads = now;
+      Set<String> names = new HashSet<>(all.stream().map(ObserverStatus::name).toList());
+      seen.keySet().retainAll(names);
+      return moved;
+    }
+
+    /** Whether it says something else than was told last; then it counts as told. */
+    boolean moved(String observer, SightItem sight) {
+      Map<String, SightItem> told = seen.computeIfAbsent(observer, _ -> new HashMap<>());
+      SightItem essence = sight.essence();
+      return !essence.equals(told.put(sight.cluster(), essence));
+    }
+  }
+
+  /** What the feed is told, in the order in which it happened. */
+  sealed interface Change {
+    record ViewChanged(ClusterView view, long sinceNanos) implements Change {}
+
+    /**
+     * Whether the program could act on that cluster is another matter than before.
+     *
+     * @param view read after the moment of the change; a newer one may have been told already
+     */
+    record ReadinessMoved(ClusterView view, ClusterStatus.Ready readiness, long sinceNanos)
+        implements Change {}
+
+    record IncidentMoved(Incident incident, long sinceNanos) implements Change {}
+
+    record Happened(DomainEvent event, long sinceNanos) implements Change {}
+
+    /** Clusters or regions came, went or were renamed. */
+    record InventoryMoved() implements Change {}
+
+    /**
+     * All observers as they are now: one may have come, gone, taken the lead; or nothing changed.
+     */
+    record ObserversMoved(List<ObserverStatus> observers, long sinceNanos) implements Change {
+      public ObserversMoved {
+        observers = List.copyOf(observers);
+      }
+    }
+
+    /** Another observer sees something else of a cluster than before. */
+    record SightMoved(String observer, SightItem sight, long sinceNanos) implements Change {}
+
+    /** A second has passed. */
+    record Tick(List<Degraded> degraded) implements Change {
+      public Tick {
+        degraded = List.copyOf(degraded);
+      }
+    }
+
+    /**
+     * A browser opened its WebSocket.
+     *
+     * @param seen the last it saw before; null when it is new
+     */
+    record Joined(BrowserChannel channel, @Nullable Seen seen) implements Change {}
+
+    record Left(BrowserChannel channel) implements Change {}
+
+    /** A browser that had fallen behind reads again. */
+    record ReadsAgain(BrowserChannel channel) implements Change {}
+
+    /** A place in the sequence of changes of one run of an instance. */
+    record Seen(String epoch, long seq) {}
   }
 }

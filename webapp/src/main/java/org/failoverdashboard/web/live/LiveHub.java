@@ -21,6 +21,13 @@ import org.failoverdashboard.monitoring.api.SimulationsChanged;
 import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.InventoryChanged;
 import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.live.BrowserChannel.Wire;
+import org.failoverdashboard.web.live.LiveFeed.Change;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.ObserverRoster;
+import org.failoverdashboard.web.live.status.Picture.Degraded;
+import org.failoverdashboard.web.live.status.Pictures;
+import org.failoverdashboard.web.metrics.PushMetrics;
 import org.jspecify.annotations.Nullable;
 
 /** Hands everything that happens, in its order, to the one thread that feeds the browsers. */
@@ -45,7 +52,7 @@ public class LiveHub {
   private final BlockingQueue<Change> changes = new LinkedTransferQueue<>();
 
   @Inject private Pictures pictures;
-  @Inject private WhoWatches observers;
+  @Inject private ObserverRoster observers;
   @Inject private Simulations simulations;
   @Inject private LiveState live;
   @Inject private ObjectMapper json;
@@ -76,7 +83,7 @@ public class LiveHub {
   void changed(@Observes SightChanged changed) {
     changes.add(
         new Change.SightMoved(
-            changed.sight().observer(), WhoWatches.told(changed.sight()), time.nanoTime()));
+            changed.sight().observer(), ObserverRoster.item(changed.sight()), time.nanoTime()));
   }
 
   void changed(@Observes InventoryChanged changed) {
@@ -96,7 +103,7 @@ public class LiveHub {
 
   /** A browser came; it is sent what its owner may see until {@link #leave}. */
   BrowserChannel join(Wire wire, Visible visible, Change.@Nullable Seen seen) {
-    BrowserChannel channel = new BrowserChannel(wire, visible, ROOM, new Sending());
+    BrowserChannel channel = new BrowserChannel(wire, visible, ROOM, new ChannelListener());
     changes.add(new Change.Joined(channel, seen));
     return channel;
   }
@@ -136,7 +143,7 @@ public class LiveHub {
   }
 
   /** What becomes of one browser's frames. */
-  private final class Sending implements BrowserChannel.Listener {
+  private final class ChannelListener implements BrowserChannel.Listener {
     private int frames;
 
     @Override

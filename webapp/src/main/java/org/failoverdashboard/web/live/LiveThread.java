@@ -16,6 +16,8 @@ import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.inject.Inject;
 import org.failoverdashboard.web.access.LiveSessions;
+import org.failoverdashboard.web.live.samples.RecentSamples;
+import org.failoverdashboard.web.live.status.DegradedParts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +42,7 @@ public class LiveThread {
   @Resource private TimerService timers;
   @Inject private LiveHub hub;
   @Inject private DegradedParts parts;
-  @Inject private Sampling sampling;
+  @Inject private RecentSamples samples;
   @Inject private LiveSessions sessions;
   private @Nullable Thread thread;
 
@@ -55,7 +57,7 @@ public class LiveThread {
 
   @Timeout
   void tick() {
-    sampling.sample();
+    samples.sample();
     sessions.askAgain();
     hub.tick(parts.look());
   }

@@ -1,5 +1,15 @@
 package org.failoverdashboard.web.live;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.regions.api.Time;
+
 /**
  * A push as it goes over the wire, written once for all sessions.
  *
@@ -8,8 +18,116 @@ package org.failoverdashboard.web.live;
  * @param audience who is told
  */
 record Message(String key, long seq, String text, long sinceNanos, Audience audience) {
-  /** The same for others. */
+  /** This message for another audience. */
   Message to(Audience others) {
     return new Message(key, seq, text, sinceNanos, others);
+  }
+
+  /** Who is told something. */
+  @FunctionalInterface
+  interface Audience {
+    /** What speaks of no cluster. */
+    Audience EVERYBODY = visible -> true;
+
+    /** What is of no single cluster. */
+    Audience WHO_SEES_ALL = Visible::everything;
+
+    Audience WHO_SEES_A_PART = visible -> !visible.everything();
+
+    boolean includes(Visible visible);
+
+    /** Whoever sees that cluster. */
+    static Audience of(String cluster) {
+      return visible -> visible.sees(cluster);
+    }
+
+    /** Whoever sees just that. */
+    static Audience just(Visible which) {
+      return which::equals;
+    }
+  }
+
+  /** Writes pushes as JSON. */
+  record Writer(ObjectMapper json, Time time) {
+    /** A push that is given its number and its time. */
+    @FunctionalInterface
+    interface Numbered {
+      Push push(long seq, Instant at);
+    }
+
+    /**
+     * Writes one that everybody is told.
+     *
+     * @param key what it speaks of
+     * @param sinceNanos when what it tells became known, by the monotonic clock
+     */
+    Message write(String key, long seq, long sinceNanos, Numbered numbered) {
+      try {
+        Instant at = time.now().minusNanos(time.nanoTime() - sinceNanos);
+        return new Message(
+            key,
+            seq,
+            json.writeValueAsString(numbered.push(seq, at)),
+            sinceNanos,
+            Audience.EVERYBODY);
+      } catch (JsonProcessingException impossible) {
+        throw new IllegalStateException("cannot be written as JSON: " + key, impossible);
+      }
+    }
+  }
+
+  /**
+   * The newest message of each key, in the order of their numbers. Both what waits for a slow
+   * client and what a returning client may have missed.
+   *
+   * <p>Invariant: it never holds more than its bound; what fell out is not forgotten silently.
+   */
+  static final class Latest {
+    private final int bound;
+    private final LinkedHashMap<String, Message> byKey = new LinkedHashMap<>();
+    private long lost;
+
+    Latest(int bound) {
+      this.bound = bound;
+    }
+
+    /** False when the oldest had to go to make room. */
+    boolean put(Message message) {
+      byKey.putLast(message.key(), message);
+      if (byKey.size() <= bound) {
+        return true;
+      }
+      lost = byKey.pollFirstEntry().getValue().seq();
+      return false;
+    }
+
+    /** The oldest of them, at least one, as many as go into one frame; they are left no more. */
+    List<Message> takeSome() {
+      List<Message> some = new ArrayList<>();
+      int length = 0;
+      while (!byKey.isEmpty()) {
+        length += byKey.firstEntry().getValue().text().length() + 1;
+        if (!some.isEmpty() && length > Frame.LONGEST) {
+          break;
+        }
+        some.add(byKey.pollFirstEntry().getValue());
+      }
+      return some;
+    }
+
+    /** All after that number; empty when some of them are lost. */
+    Optional<List<Message>> after(long seq) {
+      return seq < lost
+          ? Optional.empty()
+          : Optional.of(byKey.values().stream().filter(message -> message.seq() > seq).toList());
+    }
+
+    void clear() {
+      byKey.clear();
+    }
+
+    int size() {
+      return byKey.size();
+    }
   }
 }

@@ -7,14 +7,20 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 import org.failoverdashboard.monitoring.api.ClusterView;
+import org.failoverdashboard.monitoring.api.NodeView;
 import org.failoverdashboard.regions.api.ClusterId;
 
 /**
  * Decides when a cluster's changed view is sent. What people must see goes at once; words go at
  * most once in a while for each cluster, and then the newest; numbers, which change with every
  * probe, wait until there is room for them.
+ *
+ * <p>{@link Novelty} tells the three apart, {@link NumbersBudget} says how much room there is, and
+ * {@link Rhythm} when a round leaves.
  */
 final class Pacer {
   /**
@@ -148,5 +154,163 @@ final class Pacer {
   private long remaining(Due next, long nowNanos) {
     Pace pace = paces.get(next.view().id());
     return pace == null ? 0 : Math.max(0, pauseNanos - (nowNanos - pace.sentNanos()));
+  }
+
+  /** How much a view of a cluster differs from the one before; a pure function. */
+  private enum Novelty {
+    /** What people must see at once. */
+    STATE,
+    /** A sentence, or since when something is so. */
+    WORDS,
+    /** What changes with every probe. */
+    NUMBERS;
+
+    static Novelty of(ClusterView before, ClusterView after) {
+      if (before.term() != after.term()
+          || before.paused() != after.paused()
+          || before.diagnosis().kind() != after.diagnosis().kind()
+          || !Objects.equals(before.primary(), after.primary())
+          || !all(before.nodes(), after.nodes(), Novelty::sameState)) {
+        return STATE;
+      }
+      return before.name().equals(after.name())
+              && before.tags().equals(after.tags())
+              && before.diagnosis().equals(after.diagnosis())
+              && before.since().equals(after.since())
+              && all(before.nodes(), after.nodes(), Novelty::sameWords)
+          ? NUMBERS
+          : WORDS;
+    }
+
+    private static boolean all(
+        List<NodeView> before, List<NodeView> after, BiPredicate<NodeView, NodeView> same) {
+      if (before.size() != after.size()) {
+        return false;
+      }
+      for (int i = 0; i < after.size(); i++) {
+        if (!same.test(before.get(i), after.get(i))) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    private static boolean sameState(NodeView one, NodeView other) {
+      return one.name().equals(other.name())
+          && one.region().equals(other.region())
+          && one.role().equals(other.role())
+          && one.state() == other.state()
+          && Objects.equals(one.simulated(), other.simulated())
+          && Objects.equals(one.timeline(), other.timeline())
+          && Objects.equals(one.syncState(), other.syncState());
+    }
+
+    private static boolean sameWords(NodeView one, NodeView other) {
+      return one.id().equals(other.id())
+          && one.detail().equals(other.detail())
+          && one.since().equals(other.since());
+    }
+  }
+
+  /**
+   * Decides when what has changed is offered to every browser. What changes meanwhile goes with it,
+   * in one frame.
+   *
+   * <p>Invariant: with few browsers nothing waits. With many each frame costs, and changes come in
+   * clumps: what the fall of a region means for twenty clusters is known within milliseconds. So a
+   * moment is waited for more.
+   */
+  static final class Rhythm {
+    private static final Duration LONGEST_REST = Duration.ofMillis(100);
+
+    /** To so few, everything is sent at once. */
+    private static final int FEW = 40;
+
+    /** What is waited for each browser: an eighth of what it takes to send it a frame. */
+    private static final Duration GATHERING = Duration.ofNanos(3_000);
+
+    private boolean begun;
+    private long beganNanos;
+    private long restedNanos;
+    private boolean gathers;
+    private long gatheredNanos;
+
+    /** In how many nanoseconds something may be offered; zero for now. */
+    long remaining(long nowNanos) {
+      long rest = begun ? restedNanos - nowNanos : 0;
+      long gathering = gathers ? gatheredNanos - nowNanos : 0;
+      return Math.max(0, Math.max(rest, gathering));
+    }
+
+    /** Something waits that goes to so many browsers. */
+    void waits(long nowNanos, int browsers) {
+      if (!gathers) {
+        gathers = true;
+        gatheredNanos = nowNanos + (browsers < FEW ? 0 : browsers * GATHERING.toNanos());
+      }
+    }
+
+    /** Whether something was offered at that time or later. */
+    boolean sentSince(long nanos) {
+      return begun && beganNanos - nanos >= 0;
+    }
+
+    /** Everybody was offered what waited. */
+    void sent(long began, long ended) {
+      begun = true;
+      gathers = false;
+      beganNanos = began;
+      restedNanos = ended + Math.min((ended - began) / 2, LONGEST_REST.toNanos());
+    }
+  }
+
+  /**
+   * How many nodes' numbers may be sent when. With few browsers all of them go ten times a second;
+   * with many, states have to go between them, so a browser gets each number the later the more
+   * browsers and nodes there are.
+   *
+   * <p>Invariant: over all browsers, numbers take no more than {@link #BYTES_PER_SECOND}.
+   */
+  static final class NumbersBudget {
+    private static final double BYTES_PER_SECOND = 20_000_000;
+
+    /** What one node's numbers take on the wire, about. */
+    private static final double BYTES_OF_NODE = 200;
+
+    /** Saved for no longer than that. */
+    private static final Duration LONGEST_SAVED = Duration.ofSeconds(1);
+
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
+
+    /** Every browser costs its sending, however little is sent. */
+    private static final Duration PAUSE_PER_SESSION = Duration.ofMillis(1);
+
+    private long lastNanos;
+    private boolean begun;
+
+    /** Of how many nodes the numbers may go with a round that is sent now; at least of one. */
+    int most(long nowNanos, int sessions) {
+      long saved =
+          begun ? Math.min(nowNanos - lastNanos, LONGEST_SAVED.toNanos()) : LONGEST_SAVED.toNanos();
+      double bytes = BYTES_PER_SECOND * saved / 1e9;
+      return (int) Math.max(1, bytes / BYTES_OF_NODE / Math.max(1, sessions));
+    }
+
+    /** In how many nanoseconds numbers alone are worth a round. */
+    long remaining(long nowNanos, int sessions) {
+      Duration each = PAUSE_PER_SESSION.multipliedBy(sessions);
+      Duration pause = each.compareTo(SHORTEST_PAUSE) > 0 ? each : SHORTEST_PAUSE;
+      return begun ? Math.max(0, pause.toNanos() - (nowNanos - lastNanos)) : 0;
+    }
+
+    /** Whether numbers may go with a round that is sent now. */
+    boolean allows(long nowNanos) {
+      return !begun || nowNanos - lastNanos >= SHORTEST_PAUSE.toNanos();
+    }
+
+    void sent(long nowNanos) {
+      begun = true;
+      lastNanos = nowNanos;
+    }
   }
 }

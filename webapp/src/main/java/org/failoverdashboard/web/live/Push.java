@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.live;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
@@ -7,6 +8,14 @@ import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
+import org.failoverdashboard.web.live.status.Picture;
+import org.failoverdashboard.web.live.status.Picture.Degraded;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is sent over the WebSocket. {@code seq} numbers the changes of one run of this instance,
@@ -37,7 +46,15 @@ sealed interface Push {
       implements Push {}
 
   /** More clusters, regions and sights of the snapshot before it, whose number it has. */
-  record Part(long seq, Instant at, @JsonUnwrapped Slices.Slice slice) implements Push {}
+  record Part(long seq, Instant at, @JsonUnwrapped Slice slice) implements Push {}
+
+  /**
+   * One slice of a snapshot. Nothing in it stands in another.
+   *
+   * @param observers each with what it sees of some clusters
+   */
+  record Slice(
+      List<ClusterStatus> clusters, List<Region> regions, List<ObserverStatus> observers) {}
 
   /** The client knows everything up to this number; what it missed follows. */
   record Resumed(String epoch, long seq, Instant at) implements Push {}
@@ -54,7 +71,7 @@ sealed interface Push {
   record OfObservers(long seq, Instant at, List<ObserverHead> observers) implements Push {}
 
   /** An observer sees something else of one cluster than before. */
-  record OfSight(long seq, Instant at, String observer, ObserverStatus.Sees sees) implements Push {}
+  record OfSight(long seq, Instant at, String observer, SightItem sees) implements Push {}
 
   /**
    * Nothing but numbers of these nodes changed. It has no number of its own: the next one, or a
@@ -64,4 +81,58 @@ sealed interface Push {
 
   /** Nothing changed, and the connection is alive. */
   record Pulse(long seq, Instant at) implements Push {}
+
+  /** What changes of a {@link NodeStatus} with every probe; what is not known is left out. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record NodeNumbers(
+      String id,
+      @Nullable String position,
+      @Nullable String replayed,
+      @Nullable String sent,
+      @Nullable String written,
+      @Nullable String flushed,
+      @Nullable Long lagBytes,
+      @Nullable Double lagMs,
+      @Nullable Double roundTripMs,
+      @Nullable Instant lastAnswerAt) {
+
+    static NodeNumbers of(NodeStatus node) {
+      return new NodeNumbers(
+          node.id(),
+          node.position(),
+          node.replayed(),
+          node.sent(),
+          node.written(),
+          node.flushed(),
+          node.lagBytes(),
+          node.lagMs(),
+          node.roundTripMs(),
+          node.lastAnswerAt());
+    }
+  }
+
+  /** An {@link ObserverStatus} without what it sees. */
+  record ObserverHead(
+      String name,
+      boolean here,
+      boolean leads,
+      boolean lost,
+      @Nullable Instant startedAt,
+      long ageMs) {
+
+    static ObserverHead of(ObserverStatus observer) {
+      return new ObserverHead(
+          observer.name(),
+          observer.here(),
+          observer.leads(),
+          observer.lost(),
+          observer.startedAt(),
+          observer.ageMs());
+    }
+
+    /** What is worth a message: all but its age. */
+    ObserverHead essence() {
+      return new ObserverHead(name, here, leads, lost, startedAt, 0);
+    }
+  }
 }

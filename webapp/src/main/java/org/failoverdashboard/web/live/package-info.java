@@ -5,5 +5,8 @@
  * <p>CDI events come in at {@link org.failoverdashboard.web.live.LiveHub}; one thread hands them to
  * {@link org.failoverdashboard.web.live.LiveFeed}, which decides what is sent when; each session
  * has a {@link org.failoverdashboard.web.live.BrowserChannel} of its own.
+ *
+ * <p>What is shown, now or of the past, is in {@code status}, the same for REST; the last ten
+ * minutes of the charts are in {@code samples}.
  */
 package org.failoverdashboard.web.live;

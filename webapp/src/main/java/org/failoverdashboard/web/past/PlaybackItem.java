@@ -5,8 +5,8 @@ import java.util.List;
 import org.failoverdashboard.history.api.charts.Chart;
 import org.failoverdashboard.history.api.charts.Chart.Band;
 import org.failoverdashboard.history.api.past.Playback;
-import org.failoverdashboard.web.live.ClusterStatus;
-import org.failoverdashboard.web.live.PastPictures;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.PastPictures;
 import org.jspecify.annotations.Nullable;
 
 /**

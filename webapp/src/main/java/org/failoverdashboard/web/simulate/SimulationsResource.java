@@ -24,7 +24,7 @@ import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
-import org.failoverdashboard.web.live.SimulationItem;
+import org.failoverdashboard.web.live.status.SimulationItem;
 import org.jspecify.annotations.Nullable;
 
 /** Faults that people simulate: real in a lab, only shown anywhere else. */

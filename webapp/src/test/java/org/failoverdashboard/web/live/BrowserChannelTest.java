@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Visible;
+import org.failoverdashboard.web.live.Message.Audience;
 import org.junit.jupiter.api.Test;
 
 class BrowserChannelTest {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.failoverdashboard.web.live.BrowserChannel.Wire;
 import org.jspecify.annotations.Nullable;
 
 /** A browser that takes messages at once, or when the test says so. */

@@ -22,6 +22,11 @@ import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.json.Json;
+import org.failoverdashboard.web.live.LiveFeed.Change;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.Picture;
+import org.failoverdashboard.web.live.status.Picture.Degraded;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -323,7 +328,7 @@ class LiveFeedTest {
 
   private Change sight(String cluster, Diagnosis.Kind kind) {
     return new Change.SightMoved(
-        "two", new ObserverStatus.Sees(cluster, 1, kind, "seen", List.of()), time.nanoTime());
+        "two", new ObserverStatus.SightItem(cluster, 1, kind, "seen", List.of()), time.nanoTime());
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
+import org.failoverdashboard.web.live.Message.Audience;
 import org.junit.jupiter.api.Test;
 
 class PackedTest {

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.failoverdashboard.web.live.Pacer.Rhythm;
 import org.junit.jupiter.api.Test;
 
 class RhythmTest {

@@ -7,12 +7,16 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.web.Clusters;
+import org.failoverdashboard.web.live.Push.Slice;
+import org.failoverdashboard.web.live.status.ClusterStatus;
+import org.failoverdashboard.web.live.status.ObserverStatus;
+import org.failoverdashboard.web.live.status.Picture;
 import org.junit.jupiter.api.Test;
 
 class SlicesTest {
   @Test
   void anEmptyInstallationIsOneSlice() {
-    List<Slices.Slice> slices = Slices.of(picture(0, 0));
+    List<Slice> slices = Snapshots.slices(picture(0, 0));
 
     assertThat(slices).hasSize(1);
     assertThat(slices.getFirst().clusters()).isEmpty();
@@ -22,7 +26,7 @@ class SlicesTest {
   void everythingStandsInOneSliceAndInItsOrder() {
     Picture whole = picture(120, 70);
 
-    List<Slices.Slice> slices = Slices.of(whole);
+    List<Slice> slices = Snapshots.slices(whole);
 
     assertThat(slices).extracting(slice -> slice.clusters().size()).containsExactly(50, 50, 20);
     assertThat(slices.stream().flatMap(slice -> slice.clusters().stream()))
@@ -33,16 +37,16 @@ class SlicesTest {
 
   @Test
   void whatIsLongestSaysHowManyThereAre() {
-    assertThat(Slices.of(picture(1, 51))).hasSize(2);
-    assertThat(Slices.of(picture(50, 50))).hasSize(1);
+    assertThat(Snapshots.slices(picture(1, 51))).hasSize(2);
+    assertThat(Snapshots.slices(picture(50, 50))).hasSize(1);
   }
 
   private static Picture picture(int clusters, int sights) {
     ClusterStatus one = ClusterStatus.of(Clusters.orders(1, Clusters.primary()), null);
-    List<ObserverStatus.Sees> sees =
+    List<ObserverStatus.SightItem> sees =
         IntStream.range(0, sights)
             .mapToObj(i ->
-                new ObserverStatus.Sees(
+                new ObserverStatus.SightItem(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
             .toList();
     return new Picture(

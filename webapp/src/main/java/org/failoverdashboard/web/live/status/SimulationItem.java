@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +36,7 @@ public record SimulationItem(
     places = List.copyOf(places);
   }
 
-  /** The same with what happens to clusters that are visible; empty where that is nothing. */
+  /** This simulation as far as it touches visible clusters; empty where that is nothing. */
   public Optional<SimulationItem> seenBy(Visible visible) {
     List<Simulation.Place> seen =
         places.stream().filter(place -> visible.sees(place.cluster())).toList();

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -17,6 +17,7 @@ import org.failoverdashboard.monitoring.api.Sight;
 import org.failoverdashboard.monitoring.api.Sights;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
 
 /**
  * Puts together, from memory alone, who watches and what each of them sees: who runs and who leads
@@ -24,14 +25,14 @@ import org.failoverdashboard.regions.api.Time;
  * half is still told.
  */
 @ApplicationScoped
-public class WhoWatches {
+public class ObserverRoster {
   @Inject private Observers observers;
   @Inject private Sights sights;
   @Inject private Watching watching;
   @Inject private Time time;
 
   /** This observer first, the others by name. */
-  List<ObserverStatus> now() {
+  public List<ObserverStatus> now() {
     Map<String, List<Sight>> heard = new LinkedHashMap<>();
     sights
         .all()
@@ -72,13 +73,13 @@ public class WhoWatches {
         ageMs >= RunningObserver.LOST_AFTER.toMillis(),
         it.startedAt(),
         ageMs,
-        heard.stream().map(WhoWatches::told).toList());
+        heard.stream().map(ObserverRoster::item).toList());
   }
 
   private static ObserverStatus onlyHeard(String name, List<Sight> heard) {
     long ageMs = ageMs(heard);
     boolean lost = ageMs >= RunningObserver.LOST_AFTER.toMillis();
-    List<ObserverStatus.Sees> sees = heard.stream().map(WhoWatches::told).toList();
+    List<SightItem> sees = heard.stream().map(ObserverRoster::item).toList();
     return new ObserverStatus(name, false, false, lost, null, ageMs, sees);
   }
 
@@ -86,8 +87,8 @@ public class WhoWatches {
     return heard.stream().mapToLong(it -> it.age().toMillis()).min().orElse(Long.MAX_VALUE);
   }
 
-  static ObserverStatus.Sees told(Sight sight) {
-    return new ObserverStatus.Sees(
+  public static SightItem item(Sight sight) {
+    return new SightItem(
         sight.name(),
         sight.term(),
         sight.diagnosis(),
@@ -97,8 +98,8 @@ public class WhoWatches {
             .toList());
   }
 
-  private ObserverStatus.Sees own(ClusterObserved seen) {
-    return new ObserverStatus.Sees(
+  private SightItem own(ClusterObserved seen) {
+    return new SightItem(
         seen.observations().cluster().name(),
         seen.observations().cluster().term(),
         seen.diagnosis().kind(),

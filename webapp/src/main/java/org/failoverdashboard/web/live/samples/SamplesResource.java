@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.samples;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -15,6 +15,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Live state")
 @ApplicationScoped
 public class SamplesResource {
-  @Inject private Sampling sampling;
+  @Inject private RecentSamples recent;
 
   @GET
   @Operation(
@@ -35,7 +36,7 @@ public class SamplesResource {
       @PathParam("name") String name,
       @Parameter(description = "Only after this moment: ISO-8601 in UTC") @QueryParam("since")
           @Nullable String since) {
-    return sampling
+    return recent
         .since(name, moment(since))
         .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
   }

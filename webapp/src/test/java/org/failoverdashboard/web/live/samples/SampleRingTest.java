@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.web.Clusters.orders;
@@ -8,6 +8,7 @@ import static org.failoverdashboard.web.Clusters.standby;
 import java.time.Duration;
 import java.time.Instant;
 import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.junit.jupiter.api.Test;
 
 class SampleRingTest {

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.samples;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -12,13 +12,14 @@ import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
 /**
  * Keeps the last ten minutes of every cluster in memory, as people were shown them, so that a chart
  * is not empty when its page is opened.
  */
 @ApplicationScoped
-public class Sampling {
+public class RecentSamples {
   /** Ten minutes. */
   static final int KEPT = 600;
 
@@ -29,7 +30,7 @@ public class Sampling {
   private final Map<String, SampleRing> rings = new ConcurrentHashMap<>();
 
   /** A second has passed. */
-  void sample() {
+  public void sample() {
     Instant now = time.now();
     Set<String> watched = new HashSet<>();
     for (ClusterView view : live.clusters()) {

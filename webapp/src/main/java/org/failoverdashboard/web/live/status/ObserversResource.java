@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -18,7 +18,7 @@ import org.failoverdashboard.web.access.Caller;
 @Tag(name = "Live state")
 @ApplicationScoped
 public class ObserversResource {
-  @Inject private WhoWatches observers;
+  @Inject private ObserverRoster observers;
   @Inject private Caller caller;
 
   @GET

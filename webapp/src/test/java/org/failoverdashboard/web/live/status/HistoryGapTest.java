@@ -1,16 +1,17 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.failoverdashboard.web.live.status.DegradedParts.HistoryGap;
 import org.junit.jupiter.api.Test;
 
-class LostLatelyTest {
+class HistoryGapTest {
   private static final Instant NOW = Instant.parse("2026-11-24T12:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final LostLately lost = new LostLately();
+  private final HistoryGap lost = new HistoryGap();
 
   @Test
   void nothingLostIsNothingToTell() {

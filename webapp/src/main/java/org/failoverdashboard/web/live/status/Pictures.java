@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -13,6 +13,7 @@ import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.web.live.status.Picture.HandsOffItem;
 
 /** Puts together, from memory alone, what a browser is shown. */
 @ApplicationScoped
@@ -20,7 +21,7 @@ public class Pictures {
   /** And all that have not ended. */
   private static final int INCIDENTS = 20;
 
-  static final int EVENTS = 60;
+  public static final int EVENTS = 60;
   private static final int LOOK_THROUGH = 10;
 
   @Inject private LiveState live;
@@ -29,12 +30,12 @@ public class Pictures {
   @Inject private EventLog events;
   @Inject private Watching watching;
   @Inject private DegradedParts parts;
-  @Inject private WhoWatches observers;
+  @Inject private ObserverRoster observers;
   @Inject private Simulations simulations;
   @Inject private ReadinessService readying;
 
   /** Everything that is visible. Of what is told of all in one list, more is looked through. */
-  Picture now(Visible visible) {
+  public Picture now(Visible visible) {
     int events = EVENTS * (visible.everything() ? 1 : LOOK_THROUGH);
     return all(events).seenBy(visible).newest(INCIDENTS, EVENTS);
   }

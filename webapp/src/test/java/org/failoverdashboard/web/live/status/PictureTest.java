@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

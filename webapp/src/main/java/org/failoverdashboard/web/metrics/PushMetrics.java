@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.metrics;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -38,11 +38,11 @@ public class PushMetrics {
                 .build());
   }
 
-  void sessions(int open) {
+  public void sessions(int open) {
     sessions.set(open);
   }
 
-  void sent(long nanos) {
+  public void sent(long nanos) {
     latency.update(Duration.ofNanos(nanos));
   }
 }

@@ -1,7 +1,8 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
 import java.time.Instant;
 import java.util.List;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.FailureKind;
@@ -24,29 +25,30 @@ public record ObserverStatus(
     boolean lost,
     @Nullable Instant startedAt,
     long ageMs,
-    List<Sees> sees) {
+    List<SightItem> sees) {
 
   /**
-   * What it makes of one cluster.
+   * Its sight of one cluster: what it makes of it.
    *
    * @param evidence a sentence that says what was seen
    * @param unusable the nodes that it cannot use
    */
-  public record Sees(
+  @Schema(name = "Sees")
+  public record SightItem(
       String cluster,
       long term,
       Diagnosis.Kind diagnosis,
       String evidence,
       List<Unusable> unusable) {
-    public Sees {
+    public SightItem {
       unusable = List.copyOf(unusable);
     }
 
     /** What is worth a message of its own: all but sentences and times. */
-    Sees essence() {
+    public SightItem essence() {
       List<Unusable> timeless =
           unusable.stream().map(it -> new Unusable(it.node(), it.kind(), Instant.EPOCH)).toList();
-      return new Sees(cluster, term, diagnosis, "", timeless);
+      return new SightItem(cluster, term, diagnosis, "", timeless);
     }
   }
 
@@ -57,13 +59,13 @@ public record ObserverStatus(
     sees = List.copyOf(sees);
   }
 
-  /** The same with what it sees of clusters that are visible. */
+  /** This observer with its sights of visible clusters alone. */
   ObserverStatus seenBy(Visible visible) {
     return with(sees.stream().filter(one -> visible.sees(one.cluster())).toList());
   }
 
-  /** The same, seeing that. */
-  private ObserverStatus with(List<Sees> others) {
+  /** This observer with other sights. */
+  public ObserverStatus with(List<SightItem> others) {
     return new ObserverStatus(name, here, leads, lost, startedAt, ageMs, others);
   }
 }

@@ -1,13 +1,21 @@
-package org.failoverdashboard.web.live;
+package org.failoverdashboard.web.live.status;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.HandsOff;
+import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything a browser is shown, at one moment.
@@ -40,7 +48,7 @@ public record Picture(
     handsOff = List.copyOf(handsOff);
   }
 
-  /** The same with only what is of clusters that are visible. */
+  /** This picture with only what is of visible clusters. */
   Picture seenBy(Visible visible) {
     if (visible.everything()) {
       return this;
@@ -64,7 +72,7 @@ public record Picture(
         handsOff.stream().filter(one -> visible.sees(one.cluster())).toList());
   }
 
-  /** The same with no more than so many events and incidents, and all that have not ended. */
+  /** This picture with so many events and incidents at most, and all that have not ended. */
   Picture newest(int mostIncidents, int mostEvents) {
     return new Picture(
         observer,
@@ -81,17 +89,51 @@ public record Picture(
         handsOff);
   }
 
-  /** The same with only these clusters, regions and sights. */
-  Picture with(Slices.Slice slice) {
-    return new Picture(
-        observer,
-        slice.observers(),
-        slice.clusters(),
-        slice.regions(),
-        incidents,
-        events,
-        degraded,
-        simulations,
-        handsOff);
+  /**
+   * A cluster that is paused, or a node in maintenance, as REST and the WebSocket tell it.
+   *
+   * @param node its name; null where the whole cluster is paused
+   * @param by whom to ask; null, as what follows, where it was declared so without a word
+   * @param until when it ends by itself; null where somebody has to end it
+   */
+  public record HandsOffItem(
+      String cluster,
+      @Nullable String node,
+      @Nullable Actor by,
+      @Nullable Instant since,
+      @Nullable String reason,
+      @Nullable Instant until) {
+
+    /** Of these clusters, each followed by its nodes. */
+    static List<HandsOffItem> of(List<Cluster> clusters) {
+      return clusters.stream().flatMap(HandsOffItem::of).toList();
+    }
+
+    private static Stream<HandsOffItem> of(Cluster cluster) {
+      Stream<HandsOffItem> paused =
+          cluster.paused() ? Stream.of(of(cluster, null, cluster.pausedBy())) : Stream.empty();
+      return Stream.concat(
+          paused,
+          cluster.nodes().stream()
+              .filter(Node::maintenance)
+              .map(node -> of(cluster, node.name(), node.maintainedBy())));
+    }
+
+    private static HandsOffItem of(
+        Cluster cluster, @Nullable String node, @Nullable HandsOff said) {
+      return said == null
+          ? new HandsOffItem(cluster.name(), node, null, null, null, null)
+          : new HandsOffItem(
+              cluster.name(), node, said.by(), said.since(), said.reason(), said.until());
+    }
   }
+
+  /**
+   * A part of this program that does not work now, or is held back, while the rest goes on.
+   *
+   * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or
+   *     {@code history}
+   * @param reason a sentence for people: what it means for them
+   */
+  public record Degraded(String part, String reason) {}
 }
