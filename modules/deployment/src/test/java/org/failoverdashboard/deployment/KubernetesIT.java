@@ -4,10 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,23 +41,9 @@ final class KubernetesIT {
   private static final String THREE_PODS =
       "for n in 0 1 2; do kubectl -n failover wait --for=create --timeout=2m pod/failover-$n; done";
 
-  private static final String INVENTORY =
-      """
-      {"clusters":[{"name":"billing","nodes":[
-        {"name":"billing-fra","host":"10.1.0.4","port":5433},
-        {"name":"billing-iad","host":"10.2.0.4","port":5432},
-        {"name":"billing-six","host":"2001:db8::4","port":5432}]}]}
-      """;
-  private static final String STATUS =
-      """
-      {"clusters":[{"id":"0199a000-0000-7000-8000-000000000000","name":"billing","term":%d,
-        "primary":"%2$s","nodes":[{"name":"%2$s","state":"PRIMARY"}]}]}
-      """;
-
   @TempDir private Path directory;
   private final int port = PortAllocator.shared().next();
   private @Nullable Process controlPlane;
-  private volatile String status = "";
 
   @BeforeEach
   void startControlPlane() throws IOException {
@@ -107,15 +90,12 @@ final class KubernetesIT {
     assertThat(run("kubectl -n failover get pod failover-2 -o jsonpath={..containers[*].name}"))
         .isEqualTo("observer primaries");
 
-    HttpServer program = program();
-    try {
+    try (ProgramStandIn program = new ProgramStandIn()) {
       Services services = services(program);
-      assertThat(leadsTo(services, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
-      assertThat(leadsTo(services, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
-      assertThat(leadsTo(services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
-      assertThat(leadsTo(services, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
-    } finally {
-      program.stop(0);
+      assertThat(leadsTo(program, services, 1, "billing-fra")).isEqualTo("10.1.0.4 5433");
+      assertThat(leadsTo(program, services, 2, "billing-iad")).isEqualTo("10.2.0.4 5432");
+      assertThat(leadsTo(program, services(program), 1, "billing-fra")).isEqualTo("10.2.0.4 5432");
+      assertThat(leadsTo(program, services, 3, "billing-six")).isEqualTo("2001:db8::4 5432");
     }
   }
 
@@ -138,40 +118,24 @@ final class KubernetesIT {
         .toList();
   }
 
-  /** Answers as the program's REST does. */
-  private HttpServer program() throws IOException {
-    HttpServer program =
-        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    program.createContext(
-        "/",
-        exchange -> {
-          boolean ofStatus = exchange.getRequestURI().getPath().endsWith("status");
-          byte[] body = (ofStatus ? status : INVENTORY).getBytes(UTF_8);
-          exchange.sendResponseHeaders(200, body.length);
-          exchange.getResponseBody().write(body);
-          exchange.close();
-        });
-    program.start();
-    return program;
-  }
-
   /** With what a kubelet would mount. */
-  private Services services(HttpServer program) throws IOException {
+  private Services services(ProgramStandIn program) throws IOException {
     Path account = Files.createTempDirectory(directory, "account");
     Files.writeString(
         account.resolve("token"), run("kubectl -n failover create token failover-primaries"));
     Files.writeString(account.resolve("namespace"), "failover");
     Files.copy(directory.resolve("certificates/apiserver.crt"), account.resolve("ca.crt"));
     return new Services(
-        URI.create("http://127.0.0.1:" + program.getAddress().getPort()),
+        program.uri(),
         Files.writeString(account.resolve("key"), "any"),
         URI.create("https://127.0.0.1:" + port),
         account);
   }
 
   /** An address of the other kind takes two rounds. */
-  private String leadsTo(Services services, long term, String primary) throws IOException {
-    status = STATUS.formatted(term, primary);
+  private String leadsTo(ProgramStandIn program, Services services, long term, String primary)
+      throws IOException {
+    program.publish(term, primary);
     assertThat(Stream.of(services.follow(), services.follow()).flatMap(List::stream))
         .allMatch(news -> news.startsWith("postgres-billing leads to " + primary));
     run("kubectl -n failover get service postgres-billing");

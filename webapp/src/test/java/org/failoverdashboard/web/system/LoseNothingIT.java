@@ -1,0 +1,94 @@
+package org.failoverdashboard.web.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.junit.jupiter.api.Test;
+
+/** The order that has commits wait for a standby, on real servers. */
+final class LoseNothingIT extends UnchangedInventory {
+  /** Of three servers whose commits wait for nobody, one standby streaming under another name. */
+  @Test
+  void commitsWaitForAStandbyOnEveryServerOnceThatIsOrdered() throws Exception {
+    String path = "/clusters/orders/lose-nothing";
+    LabCluster orders = system.orders();
+    LabNode standby = standbyOf(orders);
+    assertThat(rest.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
+        .contains("two are needed");
+    try {
+      set(standby, "synchronous_standby_names", "chosen");
+      Rest.Answer refused = rest.post(path, JSON, "{}");
+      assertThat(refused.status()).isEqualTo(409);
+      assertThat(refused.text()).contains("= 'chosen' already, which is left as it is");
+
+      for (LabNode node : orders.nodes()) {
+        set(node, "synchronous_standby_names", "");
+      }
+      String upstream = shown(standby, "primary_conninfo");
+      set(standby, "primary_conninfo", upstream + " application_name=elsewhere");
+      Rest.Answer answer = rest.post(path, JSON, "{}");
+
+      assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+      String names = answer.json().path("synchronous_standby_names").asText();
+      assertThat(names).startsWith("ANY 1 (").contains('"' + standby.name() + '"');
+      for (LabNode node : orders.nodes()) {
+        awaitShown(node, "synchronous_standby_names", names);
+      }
+      assertThat(shown(standby, "primary_conninfo"))
+          .contains("application_name='" + standby.name() + "'");
+
+      Rest.Answer back = rest.send(rest.to(path).DELETE());
+      assertThat(back.text())
+          .contains(standby.name() + " has synchronous_standby_names = '' again");
+      for (LabNode node : orders.nodes()) {
+        awaitShown(node, "synchronous_standby_names", "");
+      }
+      assertThat(rest.send(rest.to(path).DELETE()).json().path("changes")).isEmpty();
+    } finally {
+      for (LabNode node : orders.nodes()) {
+        alter(node, "RESET synchronous_standby_names");
+      }
+      system.program().awaitHealthy();
+    }
+  }
+
+  private void set(LabNode node, String setting, String value) throws SQLException {
+    alter(node, "SET " + setting + " = '" + value.replace("'", "''") + "'");
+    awaitShown(node, setting, value);
+  }
+
+  private void awaitShown(LabNode node, String setting, String value) {
+    system.await(
+        setting + " = " + value + " on " + node.name(),
+        () -> {
+          try {
+            return Optional.of(value).filter(shown(node, setting)::equals);
+          } catch (SQLException notNow) {
+            return Optional.empty();
+          }
+        });
+  }
+
+  private static void alter(LabNode node, String change) throws SQLException {
+    try (Connection server = node.server().connect("postgres");
+        Statement statement = server.createStatement()) {
+      statement.execute("ALTER SYSTEM " + change);
+      statement.execute("SELECT pg_reload_conf()");
+    }
+  }
+
+  private static String shown(LabNode node, String setting) throws SQLException {
+    try (Connection server = node.server().connect("postgres");
+        Statement statement = server.createStatement();
+        ResultSet row = statement.executeQuery("SHOW " + setting)) {
+      row.next();
+      return row.getString(1);
+    }
+  }
+}
