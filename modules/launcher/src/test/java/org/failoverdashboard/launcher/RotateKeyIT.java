@@ -163,7 +163,7 @@ class RotateKeyIT {
         old.seal(CHANNEL, "of the channel"));
   }
 
-  /** Whoever adds a column of encrypted bytes has to add it to Resealing, and here. */
+  /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
   @Test
   void noEncryptedColumnIsForgotten() throws SQLException {
     List<String> columns = new ArrayList<>();

@@ -8,7 +8,10 @@ import org.failoverdashboard.regions.api.InventoryEdit;
 import org.failoverdashboard.regions.api.NotInInventoryException;
 import org.failoverdashboard.regions.api.StaleVersionException;
 
-/** The inventory as it is stored, with the version of each region and cluster. */
+/**
+ * The inventory as it is stored, with the version of each region and cluster, and what a deletion
+ * leaves of it.
+ */
 public record KnownInventory(
     DeclaredInventory inventory,
     Map<String, Long> regionVersions,

@@ -16,7 +16,6 @@ import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.access.api.OwnSessions;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.access.domain.IdleLimit;
@@ -72,14 +71,6 @@ class SessionBeans {
   @Singleton
   IdleLimit idle(@ConfigProperty(name = "failover.session.idle") Optional<String> text) {
     return IdleLimit.of(text);
-  }
-
-  @Produces
-  @Singleton
-  @Typed(OwnSessions.class)
-  StoredOwnSessions ownSessions(SessionStore store, Sessions sessions, ControlDatabase database) {
-    return new StoredOwnSessions(
-        store, sessions, () -> database.status().state() == ControlDatabase.State.READY);
   }
 
   void ready(@Observes ControlDatabaseReady ready, SharedKeys keys, StoredSessions sessions) {

@@ -1,5 +1,7 @@
 package org.failoverdashboard.access.internal.sessions;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -7,15 +9,22 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.OwnSession;
 import org.failoverdashboard.access.api.OwnSessions;
 import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /** Shows people their own sessions and ends them; nobody reaches anybody else's. */
+@Dependent
 final class StoredOwnSessions implements OwnSessions {
   private final SessionRecords records;
   private final Sessions sessions;
   private final BooleanSupplier reachable;
+
+  @Inject
+  StoredOwnSessions(SessionStore store, Sessions sessions, ControlDatabase database) {
+    this(store, sessions, () -> database.status().state() == ControlDatabase.State.READY);
+  }
 
   /**
    * @param reachable whether the control database answered when it was last asked
