@@ -18,7 +18,6 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Order;
 import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Unfenced;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -326,7 +325,7 @@ public final class TestCluster {
 
   /** Its server did not let it be fenced a moment ago. */
   public TestCluster unfenced(String name) {
-    List<Unfenced> all = List.of(new Unfenced(node(name).id(), "permission denied"));
+    List<Circumstances.Unfenced> all = List.of(new Circumstances.Unfenced(node(name).id(), "permission denied"));
     return circumstances(c ->
         new Circumstances(
             c.leading(),

@@ -1,5 +1,6 @@
 package org.failoverdashboard.core.api;
 
+import org.failoverdashboard.regions.api.NodeId;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -127,4 +128,11 @@ public record Circumstances(
         unfenced,
         electors);
   }
+
+/**
+ * An old primary that takes writes and could not be fenced a moment ago.
+ *
+ * @param why in the words of its server
+ */
+public record Unfenced(NodeId node, String why) {}
 }

@@ -35,7 +35,7 @@ final class Promoted {
   }
 
   private static boolean refusesAll(ClusterObservations seen) {
-    NodeObservations promoted = seen.primary().filter(Promoted::refuses).orElse(null);
+    NodeObservations promoted = seen.primary().filter(Sightings::refuses).orElse(null);
     if (promoted == null) {
       return false;
     }
@@ -48,10 +48,6 @@ final class Promoted {
         && answering.stream().noneMatch(node -> streamsFrom(node, address));
   }
 
-  private static boolean refuses(NodeObservations node) {
-    return node.failure().stream()
-        .anyMatch(failed -> failed.kind().meaning() == Meaning.DEAD_AT_ONCE);
-  }
 
   private static boolean streamsFrom(NodeObservations node, HostPort address) {
     return node.current()

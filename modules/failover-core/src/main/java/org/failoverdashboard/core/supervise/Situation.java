@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
-import org.failoverdashboard.core.api.Unfenced;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.plan.LedgerException;
@@ -57,7 +56,7 @@ public final class Situation {
   private final Map<NodeId, Long> workedOn = new ConcurrentHashMap<>();
 
   private volatile Set<String> closed = Set.of();
-  private volatile List<Watcher> watchers = List.of();
+  private volatile List<KnownObserver> watchers = List.of();
 
   public Situation(
       Watching watching,
@@ -87,7 +86,7 @@ public final class Situation {
     notFenced.remove(node);
   }
 
-  private List<Unfenced> unfenced(Cluster cluster) {
+  private List<Circumstances.Unfenced> unfenced(Cluster cluster) {
     if (notFenced.isEmpty()) {
       return List.of();
     }
@@ -97,7 +96,7 @@ public final class Situation {
         .flatMap(node ->
             Stream.ofNullable(notFenced.get(node))
                 .filter(failed -> now - failed.untilNanos() < 0)
-                .map(failed -> new Unfenced(node, failed.why())))
+                .map(failed -> new Circumstances.Unfenced(node, failed.why())))
         .toList();
   }
 
@@ -224,7 +223,7 @@ public final class Situation {
   }
 
   /** Which observers there are, and where. */
-  public void observers(List<Watcher> all) {
+  public void observers(List<KnownObserver> all) {
     watchers = List.copyOf(all);
   }
 
@@ -247,7 +246,7 @@ public final class Situation {
    * be enough by itself.
    */
   private @Nullable Integer electors(ClusterObserved seen) {
-    List<Watcher> silent = watchers.stream().filter(Watcher::silent).toList();
+    List<KnownObserver> silent = watchers.stream().filter(KnownObserver::silent).toList();
     if (silent.isEmpty() || !seen.diagnosis().kind().lost()) {
       return null;
     }
@@ -261,7 +260,7 @@ public final class Situation {
     long elsewhere =
         watchers.stream()
             .filter(it -> !it.silent() && !region.equals(it.region()))
-            .map(Watcher::name)
+            .map(KnownObserver::name)
             .distinct()
             .count();
     return (int) Math.max(1, elsewhere);
@@ -345,4 +344,12 @@ public final class Situation {
   private List<Vote> own(ClusterObserved seen) {
     return ballots.own(seen.diagnosis().kind());
   }
+
+/**
+ * An observer as the control database knows it.
+ *
+ * @param region the code of the region it says it runs in; null when it does not say
+ * @param silent true when it has not said for a while that it runs
+ */
+public record KnownObserver(String name, @Nullable String region, boolean silent) {}
 }

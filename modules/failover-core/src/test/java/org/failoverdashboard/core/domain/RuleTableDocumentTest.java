@@ -73,7 +73,7 @@ class RuleTableDocumentTest {
     StringBuilder lines = new StringBuilder("  observed([something was observed])");
     String before = "observed -->";
     for (int i = 0; i < RuleTable.ROWS.size(); i++) {
-      Rule rule = RuleTable.ROWS.get(i);
+      RuleTable.Rule rule = RuleTable.ROWS.get(i);
       lines.append("\n  %s r%d{\"%s\"}".formatted(before, i, rule.condition()));
       lines.append("\n  r%d -- yes --> o%d[\"%s: %s\"]".formatted(i, i, rule.id(), rule.outcome()));
       before = "r%d -- no -->".formatted(i);

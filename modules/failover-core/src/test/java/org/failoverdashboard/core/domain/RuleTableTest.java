@@ -319,7 +319,7 @@ class RuleTableTest {
     List<String> tested = cases().map(arguments -> (String) arguments.get()[0]).distinct().toList();
 
     assertThat(tested)
-        .containsExactlyInAnyOrderElementsOf(RuleTable.ROWS.stream().map(Rule::id).toList());
+        .containsExactlyInAnyOrderElementsOf(RuleTable.ROWS.stream().map(RuleTable.Rule::id).toList());
   }
 
   static Stream<Arguments> guards() {

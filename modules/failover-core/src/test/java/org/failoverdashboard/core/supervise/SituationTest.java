@@ -95,19 +95,19 @@ class SituationTest {
   /** Of two that have to agree, one stood in the region that is lost. */
   @Test
   void whoFellSilentWithThePrimarysRegionIsNotAsked() {
-    Watcher here = new Watcher("here", "us", false);
-    Watcher lost = new Watcher("there", "region-alpha", true);
+    Situation.KnownObserver here = new Situation.KnownObserver("here", "us", false);
+    Situation.KnownObserver lost = new Situation.KnownObserver("there", "region-alpha", true);
     room.seen = TestCluster.dead();
 
     situation.observers(List.of(here, lost));
     assertThat(circumstances().required(2)).isEqualTo(1);
 
-    situation.observers(List.of(here, new Watcher("there", "us", true)));
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "us", true)));
     assertThat(circumstances().required(2)).as("it stood elsewhere").isEqualTo(2);
 
     room.fleet.add(room.observed());
     room.fleet.addAll(new TestFleet().clusters(1, "eu", "ap").lost("eu").seen());
-    situation.observers(List.of(here, new Watcher("there", "eu", true)));
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "eu", true)));
     assertThat(circumstances().required(2)).as("who is cut off sees two dark").isEqualTo(2);
     room.regions =
         List.of(
@@ -115,7 +115,7 @@ class SituationTest {
             new Region("eu", "", 0, 0, "atlantic", List.of(), 1),
             new Region("ap", "", 0, 0, "atlantic", List.of(), 1));
     assertThat(circumstances().required(2)).as("they may fail together").isEqualTo(1);
-    situation.observers(List.of(here, new Watcher("there", "ap", true)));
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "ap", true)));
     assertThat(circumstances().required(2)).as("that one answers").isEqualTo(2);
     room.fleet.clear();
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.core.supervise.Sightings;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -299,13 +300,13 @@ public final class FailoverAssembly {
         ledger,
         lease,
         new Handover(ledger, lease, situation),
-        cluster -> new Supervision(cluster, means(cluster), situation, readiness, considerations()),
+        cluster -> new Supervision(cluster, means(cluster), situation, readiness, decisionRecorder()),
         given.threads(),
         given.time());
   }
 
-  private Considerations considerations() {
-    return new Considerations(
+  private DecisionRecorder decisionRecorder() {
+    return new DecisionRecorder(
         given.listeners(),
         considered,
         given.threads(),
@@ -368,7 +369,7 @@ public final class FailoverAssembly {
     return new RecordedOrders(
         given.inventory(),
         new OrderCheck(Order.LIFTABLE),
-        new Foresight(given.watching(), situation, readiness, patroni),
+        new OrderPreview(given.watching(), situation, readiness, patroni),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
         journal,

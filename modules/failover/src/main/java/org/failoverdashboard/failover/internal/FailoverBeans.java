@@ -1,5 +1,7 @@
 package org.failoverdashboard.failover.internal;
 
+import jakarta.enterprise.inject.Typed;
+import org.failoverdashboard.failover.api.Observers;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -76,7 +78,7 @@ class FailoverBeans {
                 authority,
                 rejoinCommand,
                 rejoinLimit,
-                new OnPurpose(simulations::running, events::fire),
+                new DrillMarker(simulations::running, events::fire),
                 threads,
                 ids,
                 time));
@@ -146,5 +148,16 @@ class FailoverBeans {
   @Singleton
   StormBrakeService stormBrakeService(FailoverAssembly failover) {
     return failover.stormBrakeService();
+  }
+
+  @Produces
+  @Singleton
+  @Typed({Presence.class, Observers.class})
+  Presence presence(
+      @ConfigProperty(name = "failover.observer.region") Optional<String> region,
+      Watching watching,
+      Ids ids,
+      Time time) {
+    return new Presence(database, ids.next(), watching.observer(), region.orElse(null), time);
   }
 }

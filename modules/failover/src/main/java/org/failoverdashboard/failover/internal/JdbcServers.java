@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.core.supervise.Sightings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Function;

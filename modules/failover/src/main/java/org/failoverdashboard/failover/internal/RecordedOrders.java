@@ -36,7 +36,7 @@ final class RecordedOrders implements OrderService {
 
   private final Inventory inventory;
   private final OrderCheck check;
-  private final Foreseeing foresight;
+  private final Preview preview;
   private final OperationStore store;
   private final OperationReader reader;
   private final Journal journal;
@@ -45,7 +45,7 @@ final class RecordedOrders implements OrderService {
 
   /** Decides without doing. */
   @FunctionalInterface
-  interface Foreseeing {
+  interface Preview {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
@@ -55,7 +55,7 @@ final class RecordedOrders implements OrderService {
   RecordedOrders(
       Inventory inventory,
       OrderCheck check,
-      Foreseeing foresight,
+      Preview preview,
       OperationStore store,
       OperationReader reader,
       Journal journal,
@@ -63,7 +63,7 @@ final class RecordedOrders implements OrderService {
       Runnable wake) {
     this.inventory = inventory;
     this.check = check;
-    this.foresight = foresight;
+    this.preview = preview;
     this.store = store;
     this.reader = reader;
     this.journal = journal;
@@ -75,7 +75,7 @@ final class RecordedOrders implements OrderService {
   public Decision wouldDecide(Request request, Actor by) {
     Cluster cluster = cluster(request);
     Checked checked = check(request, cluster);
-    return foresight.decide(cluster, request, checked, by);
+    return preview.decide(cluster, request, checked, by);
   }
 
   /** A key is looked up first: what was right when it was ordered may be wrong by now. */
@@ -151,7 +151,7 @@ final class RecordedOrders implements OrderService {
     if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
       return null;
     }
-    Decision decision = foresight.decide(cluster, request, checked, by);
+    Decision decision = preview.decide(cluster, request, checked, by);
     return SecondPerson.needed(cluster.policy(), decision) ? Risk.of(decision) : null;
   }
 

@@ -171,7 +171,7 @@ final class RegionMoves implements MoveService {
               supposed(seen, closed),
               Outcome.SWITCH_OVER,
               request.kind() == Kind.RETURN ? home.node() : null,
-              Foresight.look(patroni, cluster));
+              OrderPreview.look(patroni, cluster));
     } else {
       decision = switchOver(request.kind(), request.drill(), home, seen, closed);
     }

@@ -212,4 +212,12 @@ final class SlotKeeper {
         "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
         Map.of("node", task.on().name(), "slot", task.slot()));
   }
+
+/** The replication slots of servers. */
+interface SlotAccess {
+  SlotServer read(Node node) throws ServerException;
+
+  /** Returns whether there was something to do. */
+  boolean carryOut(SlotTask task) throws ServerException;
+}
 }

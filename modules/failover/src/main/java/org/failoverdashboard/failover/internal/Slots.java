@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the physical replication slots of servers. */
-final class Slots implements SlotAccess {
+final class Slots implements SlotKeeper.SlotAccess {
   /**
    * A standby's own WAL ends where it has received, or replayed from elsewhere. What it streams
    * from is a row of {@code pg_settings} only for those who may read it (guc_funcs.c, {@code

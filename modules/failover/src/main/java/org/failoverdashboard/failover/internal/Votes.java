@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.core.supervise.Situation;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -16,7 +17,6 @@ import javax.sql.DataSource;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Electors;
-import org.failoverdashboard.core.supervise.Watcher;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.NodeId;
@@ -111,13 +111,13 @@ final class Votes implements Electors {
   }
 
   /** Every observer that said lately that it runs, silent ones too. */
-  List<Watcher> observers() throws SQLException {
-    List<Watcher> observers = new ArrayList<>();
+  List<Situation.KnownObserver> observers() throws SQLException {
+    List<Situation.KnownObserver> observers = new ArrayList<>();
     try (Connection connection = database.getConnection();
         PreparedStatement statement = connection.prepareStatement(OBSERVERS);
         ResultSet row = statement.executeQuery()) {
       while (row.next()) {
-        observers.add(new Watcher(row.getString(1), row.getString(2), row.getBoolean(3)));
+        observers.add(new Situation.KnownObserver(row.getString(1), row.getString(2), row.getBoolean(3)));
       }
     }
     return observers;

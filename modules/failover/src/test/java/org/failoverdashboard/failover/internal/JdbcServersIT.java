@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.core.supervise.Sightings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;

@@ -197,7 +197,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
     Situation situation = new Situation(this, new ReadyDatabase(), this, votes, brake, this);
 
     Decision decision =
-        new Foresight(this, situation, watch, Patroni.NONE)
+        new OrderPreview(this, situation, watch, Patroni.NONE)
             .decide(
                 seen().observations().cluster(),
                 LedCluster.switchover("beta", "why"),

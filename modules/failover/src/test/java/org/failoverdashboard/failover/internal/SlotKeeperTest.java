@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Alpha is the primary; beta streams from it by the slot of its name. */
-class SlotKeeperTest implements SlotKeeper.Notes, SlotAccess, Lookout, Together {
+class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout, Together {
   private static final long MORE_THAN_HALF = Policy.DEFAULT.slotLimitBytes() / 2 + 1;
 
   private final Node alpha = OneCluster.node("alpha", 1);

@@ -186,7 +186,7 @@ enum Fault {
       Duration jump,
       int calls) {
 
-    static About draw(WorldDraw draw, SplittableRandom random) {
+    static About draw(Draw draw, SplittableRandom random) {
       ClusterSpec spec = draw.cluster(random);
       List<String> names = spec.names();
       boolean primary = random.nextInt(3) > 0;
@@ -244,4 +244,11 @@ enum Fault {
     world.fault("the control database is " + phase, () -> world.control().phase(phase));
     return () -> world.control().phase(Phase.UP);
   }
+
+/** From what faults may choose. */
+record Draw(List<ClusterSpec> clusters, int observers) {
+  ClusterSpec cluster(SplittableRandom random) {
+    return clusters.get(random.nextInt(clusters.size()));
+  }
+}
 }

@@ -14,7 +14,7 @@ public final class ManyWorlds {
   private final int count;
   private final AtomicLong next;
   private final Tally tally = new Tally();
-  private final List<FailedWorld> failed = new ArrayList<>();
+  private final List<RandomWorld.FailedWorld> failed = new ArrayList<>();
 
   private ManyWorlds(long from, int count) {
     this.from = from;
@@ -43,7 +43,7 @@ public final class ManyWorlds {
       }
       try {
         tally.add(RandomWorld.run(seed));
-      } catch (FailedWorld world) {
+      } catch (RandomWorld.FailedWorld world) {
         synchronized (failed) {
           failed.add(world);
         }
@@ -56,7 +56,7 @@ public final class ManyWorlds {
   }
 
   /** In which an invariant was broken. */
-  public List<FailedWorld> failed() {
+  public List<RandomWorld.FailedWorld> failed() {
     synchronized (failed) {
       return List.copyOf(failed);
     }

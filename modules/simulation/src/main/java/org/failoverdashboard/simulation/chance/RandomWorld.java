@@ -85,7 +85,7 @@ public final class RandomWorld {
   }
 
   private void plan(World world, WorldSpec spec) {
-    WorldDraw draw = new WorldDraw(spec.clusters(), spec.observers());
+    Fault.Draw draw = new Fault.Draw(spec.clusters(), spec.observers());
     if (random.nextInt(3) == 0) {
       ClusterSpec cluster = draw.cluster(random);
       boolean local = random.nextBoolean();
@@ -103,7 +103,7 @@ public final class RandomWorld {
   }
 
   /** In one world of three somebody orders something, whatever else happens. */
-  private void order(World world, WorldDraw draw) {
+  private void order(World world, Fault.Draw draw) {
     SplittableRandom orders = new SplittableRandom(seed ^ 0x0de5);
     if (orders.nextInt(3) > 0) {
       return;
@@ -178,4 +178,23 @@ public final class RandomWorld {
     world.complete();
     return ending;
   }
+
+/** A world in which an invariant was broken; its message says how to see it again. */
+public static final class FailedWorld extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final long seed;
+
+  FailedWorld(long seed, String trace, Throwable cause) {
+    super(
+        "%s%n%nThe world of seed %d, again: -Dsimulation.seed=%d%n%s"
+            .formatted(cause.getMessage(), seed, seed, trace),
+        cause);
+    this.seed = seed;
+  }
+
+  public long seed() {
+    return seed;
+  }
+}
 }

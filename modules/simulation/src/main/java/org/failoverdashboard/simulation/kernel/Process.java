@@ -1,5 +1,7 @@
 package org.failoverdashboard.simulation.kernel;
 
+import java.time.Instant;
+import org.failoverdashboard.regions.api.Time;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,7 +63,7 @@ public final class Process {
   /** Starts a thread of it. */
   public Fiber start(String what, Fiber.Body body) {
     if (dead) {
-      throw new Killed();
+      throw new Fiber.Killed();
     }
     Fiber fiber = new Fiber(scheduler, this, name + "/" + what, body);
     fibers.add(fiber);
@@ -95,12 +97,12 @@ public final class Process {
   /** Every call to the outside begins here: the process may be slow, paused or killed before it. */
   public void call() throws InterruptedException {
     if (dead) {
-      throw new Killed();
+      throw new Fiber.Killed();
     }
     calls++;
     beforeCall.run();
     if (dead) {
-      throw new Killed();
+      throw new Fiber.Killed();
     }
     if (pausedUntil > scheduler.now() || scheduler.random().nextInt(8) == 0) {
       time.sleep(Duration.ofNanos(scheduler.random().nextInt(500_000)));
@@ -126,4 +128,47 @@ public final class Process {
       broken.accept(fiber.toString(), failure);
     }
   }
+
+/**
+ * The clocks of a process: a monotonic one that begins anywhere, and a wall clock that jumps when
+ * somebody sets it.
+ */
+private static final class ProcessTime implements Time {
+  private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+
+  /** A century in nanoseconds. */
+  private static final long FARTHEST = 3_000_000_000_000_000_000L;
+
+  private final Process process;
+  private final Scheduler scheduler;
+  private final long monotonicOffset;
+  private Duration wallOffset;
+
+  ProcessTime(Process process, Scheduler scheduler) {
+    this.process = process;
+    this.scheduler = scheduler;
+    this.monotonicOffset = scheduler.random().nextLong(-FARTHEST, FARTHEST);
+    this.wallOffset = Duration.ofMillis(scheduler.random().nextLong(-500, 500));
+  }
+
+  /** Somebody sets the wall clock. */
+  public void jump(Duration by) {
+    wallOffset = wallOffset.plus(by);
+  }
+
+  @Override
+  public Instant now() {
+    return BEGINNING.plusNanos(scheduler.now()).plus(wallOffset);
+  }
+
+  @Override
+  public long nanoTime() {
+    return monotonicOffset + scheduler.now();
+  }
+
+  @Override
+  public void sleep(Duration duration) throws InterruptedException {
+    new Promise<Boolean>(process).await(duration);
+  }
+}
 }

@@ -1,5 +1,11 @@
 package org.failoverdashboard.simulation.observer;
 
+import org.failoverdashboard.core.supervise.Sightings;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import org.failoverdashboard.core.supervise.LeaseBelief;
+import org.failoverdashboard.simulation.records.RecordsServer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -199,33 +205,14 @@ public final class Observer {
   }
 
   private SqlServers servers(ClusterId cluster) {
-    return new SqlServers(
-        process,
-        connections,
-        node -> seen(cluster, node.id(), Observer::refuses, false),
-        node -> seen(cluster, node.id(), Observer::timeline, 0),
+    Sightings sightings = new Sightings(watches, cluster);
+ return new SqlServers(process, connections, sightings::gone, sightings::timeline,
         around.effects(),
         around.sabotage());
   }
 
-  private <T> T seen(
-      ClusterId cluster, NodeId node, Function<NodeObservations, T> what, T otherwise) {
-    return watches
-        .cluster(cluster)
-        .flatMap(observed -> observed.observations().node(node))
-        .map(what)
-        .orElse(otherwise);
-  }
 
-  private static boolean refuses(NodeObservations node) {
-    return node.failure()
-        .filter(failure -> failure.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
-        .isPresent();
-  }
 
-  private static int timeline(NodeObservations node) {
-    return node.lastKnown().map(state -> state.timeline()).orElse(0);
-  }
 
   private void observed(ClusterObserved observed) {
     receiverTimeouts.observed(observed.observations());
@@ -338,4 +325,59 @@ public final class Observer {
       status = new Status(State.UNREACHABLE, reason);
     }
   }
+
+/** Leadership among observers: a row of the control database that its holder renews. */
+private static final class SimulatedLease extends LeaseBelief {
+  private final RecordsServer control;
+  private final Process process;
+  private final String holder;
+
+  SimulatedLease(RecordsServer control, Process process, String holder) {
+    super(process.time());
+    this.control = control;
+    this.process = process;
+    this.holder = holder;
+  }
+
+  void renew() throws RecordsFailure, InterruptedException {
+    long asked = process.time().nanoTime();
+    renewed(asked, control.write(process, tables -> tables.renewLease(holder, TTL)));
+  }
+}
+
+/** The inventory as one observer last read it. */
+private static final class Memory {
+  private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
+  private final Consumer<Cluster> changed;
+
+  Memory(Consumer<Cluster> changed) {
+    this.changed = changed;
+  }
+
+  /** Never goes back to an earlier term: the answer may be older than what is known. */
+  void refresh(List<Cluster> read) {
+    for (Cluster cluster : read) {
+      Cluster known = clusters.get(cluster.id());
+      if (known == null || known.term() <= cluster.term()) {
+        take(cluster);
+      }
+    }
+  }
+
+  void published(ClusterId id, long term, NodeId primary) {
+    Cluster known = clusters.get(id);
+    if (known != null && known.term() <= term) {
+      take(known.in(term, primary));
+    }
+  }
+
+  Collection<Cluster> clusters() {
+    return clusters.values();
+  }
+
+  private void take(Cluster cluster) {
+    clusters.put(cluster.id(), cluster);
+    changed.accept(cluster);
+  }
+}
 }

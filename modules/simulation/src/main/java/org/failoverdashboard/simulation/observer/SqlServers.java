@@ -28,7 +28,7 @@ final class SqlServers implements Servers {
   private final Connections connections;
   private final Predicate<Node> gone;
   private final ToIntFunction<Node> timelineSeen;
-  private final Effects effects;
+  private final Surroundings.Effects effects;
   private final Sabotage sabotage;
 
   /**
@@ -39,7 +39,7 @@ final class SqlServers implements Servers {
       Connections connections,
       Predicate<Node> gone,
       ToIntFunction<Node> timelineSeen,
-      Effects effects,
+      Surroundings.Effects effects,
       Sabotage sabotage) {
     this.process = process;
     this.connections = connections;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.simulation.observer;
 
+import org.failoverdashboard.core.api.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -34,4 +35,12 @@ public record Surroundings(
     Effects effects,
     Consumer<DomainEvent> events,
     BooleanSupplier ordering,
-    Sabotage sabotage) {}
+    Sabotage sabotage) {
+
+/** Who is told of every effect in the moment in which a server takes it. */
+public interface Effects {
+  void taken(Step step, Server server);
+
+  void fenced(Server server);
+}
+}

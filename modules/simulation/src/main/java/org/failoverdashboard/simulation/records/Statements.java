@@ -56,7 +56,7 @@ public final class Statements {
       Decision decision,
       String holder,
       long token) {
-    ClusterRow row = tables.row(electorate.cluster().id());
+    Tables.ClusterRow row = tables.row(electorate.cluster().id());
     Cluster now = row.cluster();
     boolean next =
         !termsCompared || now.term() == electorate.cluster().term() && !running(tables, now.id());
@@ -89,7 +89,7 @@ public final class Statements {
   }
 
   public boolean adopt(Tables tables, Cluster cluster, NodeId primary, String holder, long token) {
-    ClusterRow row = tables.row(cluster.id());
+    Tables.ClusterRow row = tables.row(cluster.id());
     boolean ours =
         row.cluster().term() == cluster.term()
             && Objects.equals(row.cluster().primary(), cluster.primary())
@@ -127,7 +127,7 @@ public final class Statements {
 
   public boolean publish(
       Tables tables, Claim claim, Node primary, boolean nothingLost, String holder) {
-    ClusterRow row = tables.row(claim.electorate().cluster().id());
+    Tables.ClusterRow row = tables.row(claim.electorate().cluster().id());
     FailoverRow failover = running(tables, claim, holder).orElse(null);
     if (failover == null || row.cluster().term() != claim.term()) {
       return false;
@@ -383,4 +383,15 @@ public final class Statements {
   private static Optional<FailoverRow> find(Tables tables, UUID id) {
     return tables.failovers().stream().filter(row -> row.id.equals(id)).findFirst();
   }
+
+/** Who is told of every change of the records: the world, which keeps the books. */
+public interface Books {
+  /** A failover exists from now on. */
+  void claimed(Electorate electorate, long term, String rule, String observer);
+
+  /** Another node is named the primary. */
+  void published(Cluster cluster, NodeId primary, String why);
+
+  void ended(Cluster cluster, long term, String how);
+}
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.simulation.records;
 
+import org.jspecify.annotations.Nullable;
+import org.failoverdashboard.core.supervise.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,7 +16,6 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.supervise.Ordered;
 import org.failoverdashboard.core.supervise.ToldIncident;
-import org.failoverdashboard.core.supervise.Watcher;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
@@ -153,11 +154,11 @@ public final class Tables {
   }
 
   /** An observer says that it runs, and where; it is told who else has said so. */
-  public List<Watcher> runs(String observer, String region) {
+  public List<Situation.KnownObserver> runs(String observer, String region) {
     observers.put(observer, new Present(region, now()));
     return observers.entrySet().stream()
         .map(it ->
-            new Watcher(
+            new Situation.KnownObserver(
                 it.getKey(), it.getValue().region(), it.getValue().at() < now() - SILENT.toNanos()))
         .toList();
   }
@@ -224,4 +225,29 @@ public final class Tables {
       return holder.equals(asking) && token == withToken && expiresAt > now;
     }
   }
+
+/** A cluster as the control database has it. */
+static final class ClusterRow {
+  private Cluster cluster;
+
+  ClusterRow(Cluster cluster) {
+    this.cluster = cluster;
+  }
+
+  Cluster cluster() {
+    return cluster;
+  }
+
+  void change(Cluster changed) {
+    cluster = changed;
+  }
+
+  void raiseTerm() {
+    cluster = cluster.in(cluster.term() + 1, cluster.primary());
+  }
+
+  void primary(@Nullable NodeId primary) {
+    cluster = cluster.in(cluster.term(), primary);
+  }
+}
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.simulation.world;
 
+import java.util.Locale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -23,13 +24,11 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Region;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
-import org.failoverdashboard.simulation.observer.Effects;
 import org.failoverdashboard.simulation.observer.Sabotage;
 import org.failoverdashboard.simulation.observer.Surroundings;
 import org.failoverdashboard.simulation.postgres.Happenings;
 import org.failoverdashboard.simulation.postgres.Row;
 import org.failoverdashboard.simulation.postgres.Server;
-import org.failoverdashboard.simulation.records.Books;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Statements;
 import org.failoverdashboard.simulation.records.Tables;
@@ -39,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * A world: servers, clients, observers and all that is between them, in virtual time. Equal seeds
  * and equal faults give equal worlds.
  */
-public final class World implements Happenings, Books, Effects, AutoCloseable {
+public final class World implements Happenings, Statements.Books, Surroundings.Effects, AutoCloseable {
   private static final Duration SERVER_TICK = Duration.ofMillis(100);
   private static final String BY_HAND = "by hand";
 
@@ -474,4 +473,23 @@ public final class World implements Happenings, Books, Effects, AutoCloseable {
   private ClusterBooks booksOf(Cluster cluster) {
     return booksOf(cluster.nodes().getFirst().name());
   }
+
+/** What happened in a world, a line each, for people. */
+public static final class Trace {
+  private final Scheduler scheduler;
+  private final List<String> lines = new ArrayList<>();
+
+  Trace(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  public void add(String who, String what) {
+    lines.add(String.format(Locale.ROOT, "%10.3f ms  %-12s %s", scheduler.now() / 1e6, who, what));
+  }
+
+  @Override
+  public String toString() {
+    return String.join("\n", lines);
+  }
+}
 }

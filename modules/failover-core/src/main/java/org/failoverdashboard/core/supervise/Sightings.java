@@ -1,4 +1,4 @@
-package org.failoverdashboard.failover.internal;
+package org.failoverdashboard.core.supervise;
 
 import java.util.function.Function;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
@@ -11,17 +11,17 @@ import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;
 
 /** What this observer has seen of a cluster's nodes, as far as acting on them needs it. */
-final class Sightings {
+public final class Sightings {
   private final Watching watching;
   private final ClusterId cluster;
 
-  Sightings(Watching watching, ClusterId cluster) {
+  public Sightings(Watching watching, ClusterId cluster) {
     this.watching = watching;
     this.cluster = cluster;
   }
 
   /** Whether there is proof by now that nobody can use a node. */
-  boolean gone(Node node) {
+  public boolean gone(Node node) {
     return seen(node, Sightings::refuses, false);
   }
 
@@ -29,14 +29,14 @@ final class Sightings {
    * The highest timeline a node was ever seen on: once its receiver is gone, a standby itself may
    * tell only the one of its last restart point. 0 when it was never seen.
    */
-  int timeline(Node node) {
+  public int timeline(Node node) {
     return seen(node, known -> known.lastKnown().map(ServerState::timeline).orElse(0), 0);
   }
 
   /**
    * The least that a standby must hold, by what it said itself and what its primary heard of it.
    */
-  Lsn heldBefore(Node node) {
+  public Lsn heldBefore(Node node) {
     return watching
         .cluster(cluster)
         .map(ClusterObserved::observations)
@@ -53,7 +53,8 @@ final class Sightings {
         .orElse(otherwise);
   }
 
-  private static boolean refuses(NodeObservations node) {
+  /** Whether it failed in a way that proves at once that nobody can use it. */
+  static boolean refuses(NodeObservations node) {
     return node.failure()
         .filter(failure -> failure.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
         .isPresent();

@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.Time;
  * Records what the leading observer decides about one cluster in trouble, with everything that it
  * is decided from, so that the same can be decided again under another policy.
  */
-final class Considerations implements Considered {
+final class DecisionRecorder implements Considered {
   static final String TYPE = "cluster.considered";
 
   private final Consumer<DomainEvent> listeners;
@@ -37,7 +37,7 @@ final class Considerations implements Considered {
   /**
    * @param fleet how much may be recorded of all clusters together
    */
-  Considerations(
+  DecisionRecorder(
       Consumer<DomainEvent> listeners,
       Allowance fleet,
       ThreadFactory threads,

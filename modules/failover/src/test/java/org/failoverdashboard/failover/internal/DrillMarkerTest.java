@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.junit.jupiter.api.Test;
 
-class OnPurposeTest {
+class DrillMarkerTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
   private final List<DomainEvent> told = new ArrayList<>();
@@ -70,7 +70,7 @@ class OnPurposeTest {
             new UUID(0, 2),
             "it is gone",
             Map.of("primary", "orders-eu"));
-    new OnPurpose(() -> List.of(running), told::add).accept(event);
+    new DrillMarker(() -> List.of(running), told::add).accept(event);
     return event;
   }
 

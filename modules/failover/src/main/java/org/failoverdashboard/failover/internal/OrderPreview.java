@@ -29,13 +29,13 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.NotInInventoryException;
 
 /** What an order would lead to, decided without doing it. */
-final class Foresight implements RecordedOrders.Foreseeing {
+final class OrderPreview implements RecordedOrders.Preview {
   private final Watching watching;
   private final Situation situation;
   private final Preflight preflight;
   private final Patroni patroni;
 
-  Foresight(Watching watching, Situation situation, Preflight preflight, Patroni patroni) {
+  OrderPreview(Watching watching, Situation situation, Preflight preflight, Patroni patroni) {
     this.watching = watching;
     this.situation = situation;
     this.preflight = preflight;

@@ -18,7 +18,7 @@ import org.failoverdashboard.regions.api.DomainEvent;
  * <p>It changes what is told and never what is done: whoever decides and acts does not know of
  * simulations, so that a drill goes the way of every incident.
  */
-final class OnPurpose implements Consumer<DomainEvent> {
+final class DrillMarker implements Consumer<DomainEvent> {
   private static final String BEGIN = "incident.suspected";
 
   /** By which a primary seems to be gone. */
@@ -31,7 +31,7 @@ final class OnPurpose implements Consumer<DomainEvent> {
   /**
    * @param next takes all events, those that begin a drill marked
    */
-  OnPurpose(Supplier<List<Simulation>> running, Consumer<DomainEvent> next) {
+  DrillMarker(Supplier<List<Simulation>> running, Consumer<DomainEvent> next) {
     this.running = running;
     this.next = next;
   }
