@@ -24,7 +24,7 @@ public record Candidate(
     return blockedBy == null;
   }
 
-  /** The same, that may not be promoted for that reason; null when it may. */
+  /** This candidate, that may not be promoted for that reason; null when it may. */
   public Candidate barred(@Nullable String why) {
     return new Candidate(node, position, timeline, synchronous, why, heldUpBy);
   }

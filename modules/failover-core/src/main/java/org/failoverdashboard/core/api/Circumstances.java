@@ -59,7 +59,7 @@ public record Circumstances(
     return electors == null ? observers : Math.min(observers, electors);
   }
 
-  /** The same with an operator's order. */
+  /** These circumstances with an operator's order. */
   public Circumstances ordered(Order given) {
     return new Circumstances(
         leading,
@@ -73,7 +73,7 @@ public record Circumstances(
         electors);
   }
 
-  /** The same after so long, if nothing else happens. */
+  /** These circumstances after so long, if nothing else happens. */
   public Circumstances after(Duration time) {
     return new Circumstances(
         leading,
@@ -87,7 +87,7 @@ public record Circumstances(
         electors);
   }
 
-  /** The same, were this observer the one that leads: for what is asked without being done. */
+  /** These circumstances, were this observer the one that leads: for what is asked without being done. */
   public Circumstances ifLeading() {
     return new Circumstances(
         true,
@@ -101,7 +101,7 @@ public record Circumstances(
         electors);
   }
 
-  /** The same, were the control database gone. */
+  /** These circumstances, were the control database gone. */
   public Circumstances ifControlDatabaseLost() {
     return new Circumstances(
         leading,
@@ -115,7 +115,7 @@ public record Circumstances(
         electors);
   }
 
-  /** The same, were so many clusters failing together; null for no storm. */
+  /** These circumstances, were so many clusters failing together; null for no storm. */
   public Circumstances inStorm(@Nullable Storm supposed) {
     return new Circumstances(
         leading,

@@ -56,7 +56,7 @@ public record Electorate(
     return cluster.nodes().stream().filter(node -> !node.id().equals(oldPrimary)).toList();
   }
 
-  /** The same, with these nodes in maintenance: they are not acted on. */
+  /** This electorate, with these nodes in maintenance: they are not acted on. */
   public Electorate sparing(Set<NodeId> nodes) {
     return new Electorate(
         cluster.maintaining(nodes),
@@ -69,13 +69,13 @@ public record Electorate(
         order);
   }
 
-  /** The same while exactly these regions are closed. */
+  /** This electorate while exactly these regions are closed. */
   public Electorate closing(Set<String> regions) {
     return new Electorate(
         cluster.closing(regions), oldPrimary, database, position, timeline, waited, mayLive, order);
   }
 
-  /** The same, judged by somebody who knows now whether the old primary may live. */
+  /** This electorate, judged by somebody who knows now whether the old primary may live. */
   public Electorate knowing(boolean lives) {
     return new Electorate(cluster, oldPrimary, database, position, timeline, waited, lives, order);
   }

@@ -49,7 +49,7 @@ public record Readiness(
   /** Nothing is known to stand in the way. */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
-  /** The same where nothing may be changed on the servers by now. */
+  /** This readiness where nothing may be changed on the servers by now. */
   public Readiness asWatchedOnly() {
     return new Readiness(askedAt, askedNanos, primary, true, findings);
   }

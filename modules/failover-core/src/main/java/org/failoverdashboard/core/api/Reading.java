@@ -72,7 +72,7 @@ public record Reading(
     return !replayPaused && !Recovery.isDelay(heldUpBy);
   }
 
-  /** The same of a standby that is known to have held that much: less is not all. */
+  /** This reading, of a standby that is known to have held that much: less is not all. */
   public Reading ofOneThatHeld(Lsn before) {
     return whole() && position.compareTo(before) < 0
         ? new Reading(
@@ -80,7 +80,7 @@ public record Reading(
         : this;
   }
 
-  /** The same, counted as one of another timeline. */
+  /** This reading, counted as one of another timeline. */
   public Reading onTimeline(int other) {
     return new Reading(node, position, other, replayPaused, extent, heldUpBy, receivesFrom);
   }

@@ -38,12 +38,12 @@ public record Snapshot(
     return RuleTable.decide(Facts.of(this));
   }
 
-  /** The same with an operator's order. */
+  /** This snapshot with an operator's order. */
   public Snapshot ordered(Order order) {
     return new Snapshot(observations, diagnosis, votes, circumstances.ordered(order), nowNanos);
   }
 
-  /** The same while exactly these regions are closed: nothing there may be promoted. */
+  /** This snapshot while exactly these regions are closed: nothing there may be promoted. */
   public Snapshot closing(Set<String> regions) {
     Cluster cluster = observations.cluster();
     Cluster closing = cluster.closing(regions);
@@ -52,17 +52,17 @@ public record Snapshot(
         : new Snapshot(observations.with(closing), diagnosis, votes, circumstances, nowNanos);
   }
 
-  /** The same, were so many clusters failing together; null for no storm. */
+  /** This snapshot, were so many clusters failing together; null for no storm. */
   public Snapshot inStorm(@Nullable Storm storm) {
     return new Snapshot(observations, diagnosis, votes, circumstances.inStorm(storm), nowNanos);
   }
 
-  /** The same, were this observer the one that leads. */
+  /** This snapshot, were this observer the one that leads. */
   public Snapshot ifLeading() {
     return new Snapshot(observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
   }
 
-  /** The same, were automatic failover switched on. */
+  /** This snapshot, were automatic failover switched on. */
   public Snapshot ifAutomatic() {
     Cluster cluster = observations.cluster();
     return new Snapshot(
@@ -74,23 +74,23 @@ public record Snapshot(
         nowNanos);
   }
 
-  /** The same, were the control database gone. */
+  /** This snapshot, were the control database gone. */
   public Snapshot ifControlDatabaseLost() {
     Circumstances without = circumstances.ifControlDatabaseLost();
     return new Snapshot(observations, diagnosis, votes, without, nowNanos);
   }
 
-  /** The same after so long, if nothing else happens. */
+  /** This snapshot after so long, if nothing else happens. */
   public Snapshot after(Duration time) {
     return new Snapshot(observations, diagnosis, votes, circumstances.after(time), nowNanos);
   }
 
-  /** The same cluster, had its primary died this instant and everybody agreed on it. */
+  /** This cluster, had its primary died this instant and everybody agreed on it. */
   public Snapshot ifPrimaryDied() {
     return dead("if the primary died now");
   }
 
-  /** The same cluster, had every node of a region gone this instant and everybody agreed on it. */
+  /** This cluster, had every node of a region gone this instant and everybody agreed on it. */
   public Snapshot ifRegionLost(String region) {
     Predicate<NodeObservations> there = seen -> seen.node().region().equals(region);
     Snapshot without = left(there);
@@ -100,7 +100,7 @@ public record Snapshot(
     return observations.nodes().stream().anyMatch(there) ? without.degraded(region) : without;
   }
 
-  /** The same, were these nodes gone, whatever that means for the cluster. */
+  /** This snapshot, were these nodes gone, whatever that means for the cluster. */
   public Snapshot without(Set<NodeId> gone) {
     return left(seen -> gone.contains(seen.node().id()));
   }

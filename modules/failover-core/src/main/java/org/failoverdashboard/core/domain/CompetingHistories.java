@@ -33,7 +33,7 @@ public final class CompetingHistories {
         : Optional.of(new Refusal(COMPETING, timelines(electorate, readings)));
   }
 
-  /** The same, by all that is known of their ancestry. */
+  /** Whether histories compete, by all that is known of their ancestry. */
   static Optional<Refusal> competing(
       Electorate electorate, Collection<Reading> readings, ClusterObservations seen) {
     List<Reading> competing =

@@ -95,7 +95,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
         clusters, regions.stream().collect(toMap(Region::code, Region::failureDomain)));
   }
 
-  /** The same, had these nodes gone so long ago that everybody else has been asked since. */
+  /** This view, had these nodes gone so long ago that everybody else has been asked since. */
   public FleetView without(Predicate<Node> lost, long nowNanos) {
     long at = nowNanos - TOGETHER.toNanos();
     return new FleetView(

@@ -142,7 +142,7 @@ public final class PatroniRules {
         List.of());
   }
 
-  /** The same decision after Patroni has answered. */
+  /** That decision after Patroni has answered. */
   public static Decision ended(Decision decision, Outcome outcome, String words) {
     return new Decision(
         RULE,

@@ -78,7 +78,7 @@ public final class ReadinessRules {
             .toList());
   }
 
-  /** The same with its node as the inventory has it. */
+  /** That candidate with its node as the inventory has it. */
   private static Candidate declared(Candidate candidate, Cluster cluster) {
     return new Candidate(
         cluster.node(candidate.node().id()).orElseThrow(),
@@ -217,7 +217,7 @@ public final class ReadinessRules {
         .toList();
   }
 
-  /** The same candidate, unless a check bars it. */
+  /** That candidate, unless a check bars it. */
   static Candidate barred(Candidate candidate, Readiness readiness, Predicate<Severity> forbids) {
     Node node = candidate.node();
     return readiness

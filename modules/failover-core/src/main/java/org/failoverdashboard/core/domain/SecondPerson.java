@@ -34,7 +34,7 @@ public final class SecondPerson {
   }
 
   /**
-   * The same decision, refused: it was recorded without an approval, and could lose data by now.
+   * That decision, refused: it was recorded without an approval, and could lose data by now.
    */
   public static Decision refused(Decision decision) {
     Loss loss = decision.loss();

@@ -27,7 +27,7 @@ public final class SwitchoverRules {
     return decide(snapshot, wanted, readiness, vetoes(snapshot, readiness));
   }
 
-  /** The same of a drill, which the policy must allow as well. */
+  /** Decides about a drill: a switchover that the policy must allow as well. */
   public static Decision drill(Snapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     List<Veto> vetoes = vetoes(snapshot, readiness);
     if (!snapshot.observations().cluster().policy().drillsAllowed()) {

@@ -73,7 +73,7 @@ public final class WaitForNobody {
       """;
 
   /**
-   * The same with those of the extensions pglogical and spock, which are no objects of
+   * Subscriptions, with those of the extensions pglogical and spock, which are no objects of
    * PostgreSQL's: from another database only their workers are seen, by names that end with the
    * numbers of database and subscription. They wait for their own disk at most (pglogical_worker.c,
    * {@code pglogical_worker_register}, and pglogical_apply.c, {@code pglogical_apply_main}; spock's

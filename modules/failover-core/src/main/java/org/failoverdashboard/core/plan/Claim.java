@@ -25,18 +25,18 @@ public record Claim(
     this(id, incident, term, electorate, token, null);
   }
 
-  /** The same, with these nodes left alone. */
+  /** This claim, with these nodes left alone. */
   public Claim sparing(Set<NodeId> nodes) {
     return new Claim(id, incident, term, electorate.sparing(nodes), token, target);
   }
 
-  /** The same while exactly these regions are closed. */
+  /** This claim while exactly these regions are closed. */
   public Claim closing(Set<String> regions) {
     return new Claim(id, incident, term, electorate.closing(regions), token, target);
   }
 
   /**
-   * The same, carried on by somebody who knows now whether the old primary may live: it answered
+   * This claim, carried on by somebody who knows now whether the old primary may live: it answered
    * when a switchover began, and may have died since.
    */
   public Claim knowing(boolean lives) {

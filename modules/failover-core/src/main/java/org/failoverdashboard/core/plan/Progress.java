@@ -26,7 +26,7 @@ public record Progress(
     this(promoting, fencing, upstreams, false);
   }
 
-  /** The same where the promotion that was intended never happened, and never will. */
+  /** This progress where the promotion that was intended never happened, and never will. */
   public Progress undone() {
     return new Progress(null, fencing, upstreams);
   }

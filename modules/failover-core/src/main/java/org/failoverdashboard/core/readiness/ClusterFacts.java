@@ -66,7 +66,7 @@ record ClusterFacts(
         snapshot, left.first().isPresent() ? left : lost, standbys, equipment, acts, found);
   }
 
-  /** The same for the next row. */
+  /** The facts for the next row: with these findings. */
   ClusterFacts after(List<Finding> more) {
     List<Finding> all = Stream.concat(found.stream(), more.stream()).toList();
     return new ClusterFacts(snapshot, lost, uncuttable, equipment, acts, all);

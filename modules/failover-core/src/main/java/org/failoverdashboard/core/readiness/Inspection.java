@@ -167,7 +167,7 @@ public record Inspection(
     facts = List.copyOf(facts);
   }
 
-  /** The same with more facts. */
+  /** This inspection with more facts. */
   public Inspection and(List<Fact> more) {
     return new Inspection(
         node, refusal, rights, Stream.concat(facts.stream(), more.stream()).toList());

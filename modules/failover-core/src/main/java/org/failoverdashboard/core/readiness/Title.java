@@ -17,7 +17,7 @@ public record Title(UUID installation, int taken, boolean fresh, boolean acted, 
     return new Title(installation, 0, false, false, false);
   }
 
-  /** The same, when something ordered is about to be done. */
+  /** This title, when something ordered is about to be done. */
   public Title aboutToAct() {
     return new Title(installation, taken, fresh, true, true);
   }

@@ -182,7 +182,7 @@ final class Corrections {
   }
 
   /**
-   * The same where the control database was lost with whoever led the switchover. First each
+   * Gives a primary its writers back where the control database was lost with whoever led the switchover. First each
    * standby has to stream: nobody promotes one that has an upstream ({@link Servers#promote}), and
    * one that was told to leave recovery before does not connect again. No record is made: whoever
    * leads when the database is back finds the switchover undone, and ends it.

@@ -57,7 +57,7 @@ public record Ordered(
     lifts = Set.copyOf(lifts);
   }
 
-  /** The same once that step is recorded. */
+  /** This order once that step is recorded. */
   Ordered at(ClusterSwitchover.Begun begun) {
     return new Ordered(
         id,

@@ -87,7 +87,7 @@ final class Rehearsal {
         .begin(Failover.ask(electorate, servers, together));
   }
 
-  /** The same of a switchover to that standby. */
+  /** Rehearses a switchover to that standby. */
   static Ending of(Electorate electorate, Node target, Together together, Time time)
       throws InterruptedException {
     Claim claim = claim(electorate, target.id());

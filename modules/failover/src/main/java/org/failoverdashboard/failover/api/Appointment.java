@@ -42,7 +42,7 @@ public record Appointment(
     CALLED_OFF
   }
 
-  /** The same, with what is in its way now. */
+  /** This appointment, with what is in its way now. */
   public Appointment blocked(@Nullable String by) {
     return new Appointment(
         id, cluster, state, target, reason, orderedBy, orderedAt, beginsAt, endsAt, endedAt,

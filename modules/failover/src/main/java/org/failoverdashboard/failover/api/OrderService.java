@@ -66,7 +66,7 @@ public interface OrderService {
   }
 
   /**
-   * The same, by somebody for whom others answer too.
+   * Records an order by somebody for whom others answer too.
    *
    * @param responsible the names of all who stand behind it, none of whom is a second person: of a
    *     key also whoever made it

@@ -16,7 +16,7 @@ public interface ReadinessService {
    */
   Optional<Readiness> now(ClusterId cluster) throws InterruptedException;
 
-  /** The same of every cluster that was asked. */
+  /** What was found last of every cluster that was asked. */
   List<Readiness> all();
 
   /** The id of each check there is. */

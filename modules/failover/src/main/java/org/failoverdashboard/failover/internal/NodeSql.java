@@ -36,14 +36,14 @@ final class NodeSql {
   }
 
   /**
-   * The same on a connection of its own: the usual one may be waiting for a commit that comes
+   * Works on a connection of its own: the usual one may be waiting for a commit that comes
    * through only once this is done.
    */
   <T> T beside(Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.afresh(node, ANSWER, work));
   }
 
-  /** The same in another database than the program's. */
+  /** Works in another database than the program's. */
   <T> T in(String database, Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.in(database, node, ANSWER, work));
   }

@@ -269,7 +269,7 @@ final class Quiescence {
     }
   }
 
-  /** The same once more, a moment after its settings were found in force: sessions may be back. */
+  /** Whether it is still quiet a moment after its settings were found in force: sessions may be back. */
   private boolean isStillQuiet(Node primary, long term) throws ServerException {
     Quiet before = quiet;
     return before != null

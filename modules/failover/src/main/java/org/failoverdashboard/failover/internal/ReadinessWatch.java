@@ -254,7 +254,7 @@ final class ReadinessWatch implements ReadinessService, Preflight {
     return Optional.ofNullable(known.get(cluster)).map(Known::acts);
   }
 
-  /** The same is looked at again soon, as if it had changed. */
+  /** That cluster is looked at again soon, as if it had changed. */
   @Override
   public void forget(ClusterId cluster) {
     known.remove(cluster);

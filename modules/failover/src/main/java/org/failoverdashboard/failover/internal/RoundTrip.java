@@ -78,7 +78,7 @@ final class RoundTrip {
   }
 
   /**
-   * The same, doing something each time before it looks. What is needed rarely stands in an {@code
+   * A wait on the server that does something each time before it looks. What is needed rarely stands in an {@code
    * if} of its own there: a query is planned when it is first come to, which takes a millisecond.
    *
    * @param doing statements of PL/pgSQL; {@code found} tells in the condition whether the last one

@@ -139,7 +139,7 @@ final class Supervisors implements FailoverCapability {
     });
   }
 
-  /** The same at once, as far as that is possible now: it is done every second anyway. */
+  /** Hands out orders at once, as far as that is possible now: it is done every second anyway. */
   void wakeForOrders() {
     try {
       readOrders();

@@ -41,7 +41,7 @@ public final class RandomWorld {
     return run(seed, Sabotage.NONE);
   }
 
-  /** The same with a guard of the program missing. */
+  /** Runs the world of that seed with a guard of the program missing. */
   public static Tally run(long seed, Sabotage sabotage) {
     return new RandomWorld(seed, sabotage).run();
   }

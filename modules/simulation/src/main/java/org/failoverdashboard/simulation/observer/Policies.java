@@ -16,12 +16,12 @@ public final class Policies {
         .with(PolicyField.WARM_UP_MS, 2_000);
   }
 
-  /** The same, allowing any loss. */
+  /** That policy, allowing any loss. */
   public static Policy withAnyLoss(Policy policy) {
     return policy.with(PolicyField.MAX_LOSS_BYTES, Long.MAX_VALUE);
   }
 
-  /** The same, with no time between two failovers. */
+  /** That policy, with no time between two failovers. */
   static Policy withoutCoolDown(Policy policy) {
     return policy.with(PolicyField.COOL_DOWN_MS, 0);
   }

@@ -60,7 +60,7 @@ public final class RecordsServer {
     return write(asking, change, PATIENCE);
   }
 
-  /** The same for whoever does not wait so long. */
+  /** Writes for whoever does not wait so long. */
   public <T> T write(Process asking, Function<Tables, T> change, Duration patience)
       throws RecordsFailure, InterruptedException {
     return ask(asking, true, change, patience);

@@ -50,7 +50,7 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
     return cluster.nodes().stream().map(Node::name).toList();
   }
 
-  /** The same with another way of one of its nodes. */
+  /** This cluster with another way of one of its nodes. */
   public ClusterSpec with(String name, boolean maintenance, Promotion promotion) {
     List<Node> nodes =
         cluster.nodes().stream()
@@ -60,7 +60,7 @@ public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
     return new ClusterSpec(with(cluster, nodes, cluster.paused()), synchronous);
   }
 
-  /** The same with its nodes in these regions, the primary's first. */
+  /** This cluster with its nodes in these regions, the primary's first. */
   public ClusterSpec over(String... regions) {
     List<Node> nodes =
         IntStream.range(0, regions.length)
