@@ -325,7 +325,8 @@ public final class TestCluster {
 
   /** Its server did not let it be fenced a moment ago. */
   public TestCluster unfenced(String name) {
-    List<Circumstances.Unfenced> all = List.of(new Circumstances.Unfenced(node(name).id(), "permission denied"));
+    List<Circumstances.Unfenced> all =
+        List.of(new Circumstances.Unfenced(node(name).id(), "permission denied"));
     return circumstances(c ->
         new Circumstances(
             c.leading(),

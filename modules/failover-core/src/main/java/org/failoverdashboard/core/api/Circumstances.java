@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.regions.api.NodeId;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.regions.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,10 @@ public record Circumstances(
         electors);
   }
 
-  /** These circumstances, were this observer the one that leads: for what is asked without being done. */
+  /**
+   * These circumstances, were this observer the one that leads: for what is asked without being
+   * done.
+   */
   public Circumstances ifLeading() {
     return new Circumstances(
         true,
@@ -129,10 +132,10 @@ public record Circumstances(
         electors);
   }
 
-/**
- * An old primary that takes writes and could not be fenced a moment ago.
- *
- * @param why in the words of its server
- */
-public record Unfenced(NodeId node, String why) {}
+  /**
+   * An old primary that takes writes and could not be fenced a moment ago.
+   *
+   * @param why in the words of its server
+   */
+  public record Unfenced(NodeId node, String why) {}
 }

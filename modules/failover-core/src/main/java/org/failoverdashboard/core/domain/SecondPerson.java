@@ -33,9 +33,7 @@ public final class SecondPerson {
     };
   }
 
-  /**
-   * That decision, refused: it was recorded without an approval, and could lose data by now.
-   */
+  /** That decision, refused: it was recorded without an approval, and could lose data by now. */
   public static Decision refused(Decision decision) {
     Loss loss = decision.loss();
     String risk = loss == null ? "what would be lost is unknown" : loss.sentence();

@@ -27,8 +27,8 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
-   * What was known before, where nobody answered now: whoever acted on the servers has not left for that. A busy
-   * machine may be late, in the very restart that the other one has ordered.
+   * What was known before, where nobody answered now: whoever acted on the servers has not left for
+   * that. A busy machine may be late, in the very restart that the other one has ordered.
    */
   public WhoActs since(Optional<WhoActs> last) {
     if (last.isEmpty() || answered().findAny().isPresent()) {

@@ -182,10 +182,11 @@ final class Corrections {
   }
 
   /**
-   * Gives a primary its writers back where the control database was lost with whoever led the switchover. First each
-   * standby has to stream: nobody promotes one that has an upstream ({@link Servers#promote}), and
-   * one that was told to leave recovery before does not connect again. No record is made: whoever
-   * leads when the database is back finds the switchover undone, and ends it.
+   * Gives a primary its writers back where the control database was lost with whoever led the
+   * switchover. First each standby has to stream: nobody promotes one that has an upstream ({@link
+   * Servers#promote}), and one that was told to leave recovery before does not connect again. No
+   * record is made: whoever leads when the database is back finds the switchover undone, and ends
+   * it.
    */
   private void releaseUnrecorded(Snapshot snapshot) throws InterruptedException {
     ClusterObservations seen = snapshot.observations();

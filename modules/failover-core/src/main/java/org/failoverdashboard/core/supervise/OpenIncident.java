@@ -91,7 +91,7 @@ final class OpenIncident {
     outageSinceNanos = OptionalLong.of(journal.nanoTime());
   }
 
-  /** The same of one that was seen to begin a moment ago; told again it stays as it was. */
+  /** An outage that was seen to begin a moment ago; told again it stays as it was. */
   void outageBegan(OptionalLong nanos) {
     if (!told.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(journal::nanoTime));

@@ -345,11 +345,11 @@ public final class Situation {
     return ballots.own(seen.diagnosis().kind());
   }
 
-/**
- * An observer as the control database knows it.
- *
- * @param region the code of the region it says it runs in; null when it does not say
- * @param silent true when it has not said for a while that it runs
- */
-public record KnownObserver(String name, @Nullable String region, boolean silent) {}
+  /**
+   * An observer as the control database knows it.
+   *
+   * @param region the code of the region it says it runs in; null when it does not say
+   * @param silent true when it has not said for a while that it runs
+   */
+  public record KnownObserver(String name, @Nullable String region, boolean silent) {}
 }

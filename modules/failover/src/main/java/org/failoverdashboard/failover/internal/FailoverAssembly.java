@@ -300,7 +300,8 @@ public final class FailoverAssembly {
         ledger,
         lease,
         new Handover(ledger, lease, situation),
-        cluster -> new Supervision(cluster, means(cluster), situation, readiness, decisionRecorder()),
+        cluster ->
+            new Supervision(cluster, means(cluster), situation, readiness, decisionRecorder()),
         given.threads(),
         given.time());
   }

@@ -1,13 +1,12 @@
 package org.failoverdashboard.failover.internal;
 
-import jakarta.enterprise.inject.Typed;
-import org.failoverdashboard.failover.api.Observers;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.api.MoveService;
+import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;

@@ -452,7 +452,7 @@ final class Fence {
   }
 
   /**
-   * The same for one that is to take writes, and may be read-only by its own file: a fence writes
+   * Lowers the fence of one that is to take writes, and may be read-only by its own file: a fence writes
    * over what said otherwise.
    */
   static boolean open(Connection connection) throws SQLException {

@@ -36,8 +36,8 @@ final class NodeSql {
   }
 
   /**
-   * Works on a connection of its own: the usual one may be waiting for a commit that comes
-   * through only once this is done.
+   * Works on a connection of its own: the usual one may be waiting for a commit that comes through
+   * only once this is done.
    */
   <T> T beside(Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.afresh(node, ANSWER, work));

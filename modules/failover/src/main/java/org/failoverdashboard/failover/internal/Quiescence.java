@@ -269,7 +269,10 @@ final class Quiescence {
     }
   }
 
-  /** Whether it is still quiet a moment after its settings were found in force: sessions may be back. */
+  /**
+   * Whether it is still quiet a moment after its settings were found in force: sessions may be
+   * back.
+   */
   private boolean isStillQuiet(Node primary, long term) throws ServerException {
     Quiet before = quiet;
     return before != null

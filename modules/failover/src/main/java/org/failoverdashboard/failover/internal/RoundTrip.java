@@ -78,8 +78,9 @@ final class RoundTrip {
   }
 
   /**
-   * A wait on the server that does something each time before it looks. What is needed rarely stands in an {@code
-   * if} of its own there: a query is planned when it is first come to, which takes a millisecond.
+   * A wait on the server that does something each time before it looks. What is needed rarely
+   * stands in an {@code if} of its own there: a query is planned when it is first come to, which
+   * takes a millisecond.
    *
    * @param doing statements of PL/pgSQL; {@code found} tells in the condition whether the last one
    *     had a row

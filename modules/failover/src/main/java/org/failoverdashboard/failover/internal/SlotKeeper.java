@@ -213,11 +213,11 @@ final class SlotKeeper {
         Map.of("node", task.on().name(), "slot", task.slot()));
   }
 
-/** The replication slots of servers. */
-interface SlotAccess {
-  SlotServer read(Node node) throws ServerException;
+  /** The replication slots of servers. */
+  interface SlotAccess {
+    SlotServer read(Node node) throws ServerException;
 
-  /** Returns whether there was something to do. */
-  boolean carryOut(SlotTask task) throws ServerException;
-}
+    /** Returns whether there was something to do. */
+    boolean carryOut(SlotTask task) throws ServerException;
+  }
 }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.core.supervise.Situation;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,6 +16,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Electors;
+import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.NodeId;
@@ -117,7 +117,8 @@ final class Votes implements Electors {
         PreparedStatement statement = connection.prepareStatement(OBSERVERS);
         ResultSet row = statement.executeQuery()) {
       while (row.next()) {
-        observers.add(new Situation.KnownObserver(row.getString(1), row.getString(2), row.getBoolean(3)));
+        observers.add(
+            new Situation.KnownObserver(row.getString(1), row.getString(2), row.getBoolean(3)));
       }
     }
     return observers;

@@ -1,37 +1,33 @@
 package org.failoverdashboard.failover.internal;
 
+import static org.assertj.core.api.Assertions.tuple;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import org.failoverdashboard.core.supervise.Leftover;
+import org.failoverdashboard.core.supervise.ToldIncident;
+import org.failoverdashboard.lab.fixture.Eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.core.api.CommitWait;
-import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Order;
-import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.ToldIncident;
-import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Actor;
@@ -39,37 +35,19 @@ import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Credentials;
 import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
 import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
-class JdbcLedgerIT extends OneCluster {
+final class JdbcLedgerIT extends TwoObservers {
   private static final String ROOM_TAKEN =
       """
       select sum(pg_table_size(oid) + pg_indexes_size(oid)) from pg_class
       where relname in ('cluster', 'failover', 'failover_step', 'open_incident', 'stray_fence',
                         'vote', 'lost_standby')
       """;
-
-  private final Node spare = node("spare", 3);
-  private final List<Cluster> recovered = new ArrayList<>();
-  private Lease first;
-  private Lease second;
-
-  @BeforeEach
-  void noLeader() throws SQLException {
-    recovered.clear();
-    first = new Lease(database, "first", new SystemTime());
-    second = new Lease(database, "second", new SystemTime());
-    first.renew();
-  }
 
   @Test
   void oneObserverLeadsUntilItLetsGo() throws SQLException {
@@ -303,22 +281,6 @@ class JdbcLedgerIT extends OneCluster {
     assertRefused(() -> claim(first));
   }
 
-  /** It failed over without its last second, or was restored. */
-  @Test
-  void aTermThatTheControlDatabaseLostIsRecordedAgainAndTold()
-      throws SQLException, LedgerException {
-    Cluster known = cluster().in(7, heir.id());
-
-    assertThat(ledger(first).remember(known, first.token())).isTrue();
-    assertThat(ledger(first).remember(known, first.token())).as("a second time").isFalse();
-    assertThat(ledger(first).remember(known.in(6, old.id()), first.token())).isFalse();
-
-    assertThat(number("select term from cluster")).isEqualTo(7);
-    assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
-        .isEqualTo(1);
-    assertThat(recovered).containsExactly(known);
-  }
-
   @Test
   void aStrayIsFencedOnlyWhileTheClusterIsAsItWasDecidedOn() throws SQLException, LedgerException {
     control.execute("update cluster set primary_node = '" + heir.id() + "'");
@@ -472,30 +434,6 @@ class JdbcLedgerIT extends OneCluster {
     assertThat(ledger.leftovers()).isEmpty();
   }
 
-  /** Its standby took its place, and had not received the last second. */
-  @Test
-  void aTermThatTheControlDatabaseLostIsRecordedAgain() throws LedgerException, SQLException {
-    Cluster known = cluster().in(3, heir.id());
-    second.renew();
-    assertRefused(() -> ledger(second).intendFence(known, old, second.token()));
-    assertThat(number("select term from cluster")).isZero();
-
-    ledger(first).intendFence(known, old, first.token());
-
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
-        .isEqualTo(3);
-    assertThat(number("select term from stray_fence")).isEqualTo(3);
-  }
-
-  /** A cluster that was switched away from has a term and no primary. */
-  @Test
-  void aTermWithoutAPrimaryIsRecordedAgainToo() throws LedgerException, SQLException {
-    ledger(first).adopt(cluster().in(3, null), heir.id(), first.token());
-
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
-        .isEqualTo(4);
-  }
-
   @Test
   void failoversFitIntoTheRoomThatIsKeptForAFullDisk() throws LedgerException, SQLException {
     control.execute("select make_room(100)");
@@ -522,70 +460,6 @@ class JdbcLedgerIT extends OneCluster {
     }
 
     assertThat(number(ROOM_TAKEN)).isEqualTo(before);
-  }
-
-  @Test
-  void aFailoverThatTheControlDatabaseLostIsRecordedAgain() throws LedgerException, SQLException {
-    JdbcLedger ledger = ledger(first);
-    Claim claim = claim(ledger, first);
-    ledger.intendCut(claim, Map.of(heir, "host=old"));
-    control.execute("delete from failover");
-    control.execute("update cluster set term = 0");
-    assertThatThrownBy(() ->
-            ledger.claim(claim.id(), claim.incident(), electorate(), decision(), first.token()))
-        .as("begun anew by the order that seems to wait again")
-        .isInstanceOf(LedgerException.class);
-
-    ledger.running(first.token());
-
-    assertThat(number("select count(*) from failover where state = 'RUNNING'")).isEqualTo(1);
-    assertThat(number("select term from cluster")).isEqualTo(1);
-    assertThat(ledger.progress(claim).upstreams()).containsEntry(heir.id(), "host=old");
-  }
-
-  @Test
-  void whatAStandbyStreamedFromIsKnownWithoutTheFailoverThatCutIt()
-      throws LedgerException, SQLException {
-    JdbcLedger ledger = ledger(first);
-    Claim claim = claim(ledger, first);
-    assertThat(ledger.lastUpstream(heir)).isEmpty();
-    ledger.intendCut(claim, Map.of(heir, "host=before"));
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=before");
-
-    new UpstreamRows(database, new PlainSealing()).note(heir.id(), "host=since");
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=since");
-
-    control.execute("delete from failover");
-    assertThat(ledger.lastUpstream(heir)).isEqualTo("host=since");
-  }
-
-  @Test
-  void whatEndedIsRecordedAgainAsEnded() throws LedgerException, SQLException {
-    JdbcLedger ledger = ledger(first);
-    Claim claim = claim(ledger, first);
-    ledger.publish(claim, heir, true);
-    ledger.completed(claim);
-    control.execute("delete from failover");
-    control.execute("update cluster set term = 0, primary_node = '" + old.id() + "'");
-
-    ledger.running(first.token());
-
-    assertThat(ledger.leftovers()).extracting(Leftover::node).containsExactly(old.id());
-    assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
-        .isEqualTo(1);
-  }
-
-  @Test
-  void whatTheClusterWentOnWithoutStaysLost() throws LedgerException, SQLException {
-    JdbcLedger ledger = ledger(first);
-    claim(ledger, first);
-    control.execute("delete from failover");
-    control.execute("update cluster set term = 2");
-
-    ledger.running(first.token());
-
-    assertThat(number("select count(*) from failover")).isZero();
-    assertThat(number("select term from cluster")).isEqualTo(2);
   }
 
   @Test
@@ -664,98 +538,8 @@ class JdbcLedgerIT extends OneCluster {
     return new Diagnosis(kind, old.id(), "as the test says");
   }
 
-  private interface Attempt {
-    void run() throws LedgerException;
-  }
-
-  private static void assertRefused(Attempt attempt) {
-    assertThatThrownBy(attempt::run)
-        .isInstanceOfSatisfying(
-            LedgerException.class,
-            refused -> assertThat(refused.kind()).isEqualTo(Kind.NOT_LEADING));
-  }
-
-  private Claim claim(Lease lease) throws LedgerException {
-    return claim(ledger(lease), lease);
-  }
-
-  private Claim claim(JdbcLedger ledger, Lease lease) throws LedgerException {
-    return ledger.claim(
-        UUID.randomUUID(), UUID.randomUUID(), electorate(), decision(), lease.token());
-  }
-
   private static Claim carriedOnBy(Lease lease, Claim claim) {
     return new Claim(claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
-  }
-
-  private JdbcLedger ledger(Lease lease) {
-    return new JdbcLedger(
-        database,
-        lease.holder(),
-        new PlainSealing(),
-        new FixedInventory(),
-        lease.holder(),
-        recovered::add,
-        Thread.ofVirtual().factory());
-  }
-
-  private Cluster cluster() {
-    return electorate().cluster();
-  }
-
-  private Electorate electorate() {
-    return electorate(0);
-  }
-
-  private Electorate electorate(long term) {
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(CLUSTER),
-            "orders",
-            Policy.DEFAULT,
-            List.of(old, heir),
-            term,
-            old.id(),
-            false,
-            0);
-    return new Electorate(
-        cluster, old.id(), new Lsn(1000), 1, new CommitWait("", "on", List.of()), false, null);
-  }
-
-  private static Decision decision() {
-    return new Decision(
-        "primary-dead",
-        Outcome.FAIL_OVER,
-        "it is dead",
-        null,
-        List.of(),
-        null,
-        List.of(),
-        List.of(),
-        List.of());
-  }
-
-  private long number(String sql) {
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getLong(1);
-    } catch (SQLException failure) {
-      throw new AssertionError(failure);
-    }
-  }
-
-  private static final class PlainSealing implements Sealing {
-    @Override
-    public byte[] seal(UUID context, String secret) {
-      return secret.getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public String open(UUID context, byte[] sealed) {
-      return new String(sealed, StandardCharsets.UTF_8);
-    }
   }
 
   private static final class NoSecretKey implements Sealing {

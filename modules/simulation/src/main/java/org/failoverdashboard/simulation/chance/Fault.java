@@ -245,10 +245,10 @@ enum Fault {
     return () -> world.control().phase(Phase.UP);
   }
 
-/** From what faults may choose. */
-record Draw(List<ClusterSpec> clusters, int observers) {
-  ClusterSpec cluster(SplittableRandom random) {
-    return clusters.get(random.nextInt(clusters.size()));
+  /** From what faults may choose. */
+  record Draw(List<ClusterSpec> clusters, int observers) {
+    ClusterSpec cluster(SplittableRandom random) {
+      return clusters.get(random.nextInt(clusters.size()));
+    }
   }
-}
 }

@@ -119,12 +119,12 @@ public final class Fiber {
     return name;
   }
 
-/** The process ends here and now: no code of it may run any further, nor catch this. */
-public static final class Killed extends Error {
-  private static final long serialVersionUID = 1;
+  /** The process ends here and now: no code of it may run any further, nor catch this. */
+  public static final class Killed extends Error {
+    private static final long serialVersionUID = 1;
 
-  Killed() {
-    super("the process was killed", null, false, false);
+    Killed() {
+      super("the process was killed", null, false, false);
+    }
   }
-}
 }

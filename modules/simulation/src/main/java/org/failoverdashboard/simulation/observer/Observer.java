@@ -1,16 +1,14 @@
 package org.failoverdashboard.simulation.observer;
 
 import org.failoverdashboard.core.supervise.Sightings;
-import java.util.Collection;
-import java.util.List;
-import java.util.function.Consumer;
-import org.failoverdashboard.core.supervise.LeaseBelief;
-import org.failoverdashboard.simulation.records.RecordsServer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.plan.Claim;
@@ -20,6 +18,7 @@ import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FleetBrake;
 import org.failoverdashboard.core.supervise.Handover;
 import org.failoverdashboard.core.supervise.Journal;
+import org.failoverdashboard.core.supervise.LeaseBelief;
 import org.failoverdashboard.core.supervise.Means;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Rejoiner;
@@ -41,6 +40,7 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.records.RecordsFailure;
+import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Tables;
 
 /**
@@ -326,58 +326,58 @@ public final class Observer {
     }
   }
 
-/** Leadership among observers: a row of the control database that its holder renews. */
-private static final class SimulatedLease extends LeaseBelief {
-  private final RecordsServer control;
-  private final Process process;
-  private final String holder;
+  /** Leadership among observers: a row of the control database that its holder renews. */
+  private static final class SimulatedLease extends LeaseBelief {
+    private final RecordsServer control;
+    private final Process process;
+    private final String holder;
 
-  SimulatedLease(RecordsServer control, Process process, String holder) {
-    super(process.time());
-    this.control = control;
-    this.process = process;
-    this.holder = holder;
+    SimulatedLease(RecordsServer control, Process process, String holder) {
+      super(process.time());
+      this.control = control;
+      this.process = process;
+      this.holder = holder;
+    }
+
+    void renew() throws RecordsFailure, InterruptedException {
+      long asked = process.time().nanoTime();
+      renewed(asked, control.write(process, tables -> tables.renewLease(holder, TTL)));
+    }
   }
 
-  void renew() throws RecordsFailure, InterruptedException {
-    long asked = process.time().nanoTime();
-    renewed(asked, control.write(process, tables -> tables.renewLease(holder, TTL)));
-  }
-}
+  /** The inventory as one observer last read it. */
+  private static final class Memory {
+    private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
+    private final Consumer<Cluster> changed;
 
-/** The inventory as one observer last read it. */
-private static final class Memory {
-  private final Map<ClusterId, Cluster> clusters = new LinkedHashMap<>();
-  private final Consumer<Cluster> changed;
+    Memory(Consumer<Cluster> changed) {
+      this.changed = changed;
+    }
 
-  Memory(Consumer<Cluster> changed) {
-    this.changed = changed;
-  }
-
-  /** Never goes back to an earlier term: the answer may be older than what is known. */
-  void refresh(List<Cluster> read) {
-    for (Cluster cluster : read) {
-      Cluster known = clusters.get(cluster.id());
-      if (known == null || known.term() <= cluster.term()) {
-        take(cluster);
+    /** Never goes back to an earlier term: the answer may be older than what is known. */
+    void refresh(List<Cluster> read) {
+      for (Cluster cluster : read) {
+        Cluster known = clusters.get(cluster.id());
+        if (known == null || known.term() <= cluster.term()) {
+          take(cluster);
+        }
       }
     }
-  }
 
-  void published(ClusterId id, long term, NodeId primary) {
-    Cluster known = clusters.get(id);
-    if (known != null && known.term() <= term) {
-      take(known.in(term, primary));
+    void published(ClusterId id, long term, NodeId primary) {
+      Cluster known = clusters.get(id);
+      if (known != null && known.term() <= term) {
+        take(known.in(term, primary));
+      }
+    }
+
+    Collection<Cluster> clusters() {
+      return clusters.values();
+    }
+
+    private void take(Cluster cluster) {
+      clusters.put(cluster.id(), cluster);
+      changed.accept(cluster);
     }
   }
-
-  Collection<Cluster> clusters() {
-    return clusters.values();
-  }
-
-  private void take(Cluster cluster) {
-    clusters.put(cluster.id(), cluster);
-    changed.accept(cluster);
-  }
-}
 }

@@ -1,10 +1,10 @@
 package org.failoverdashboard.simulation.observer;
 
-import org.failoverdashboard.core.api.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Region;
@@ -37,10 +37,10 @@ public record Surroundings(
     BooleanSupplier ordering,
     Sabotage sabotage) {
 
-/** Who is told of every effect in the moment in which a server takes it. */
-public interface Effects {
-  void taken(Step step, Server server);
+  /** Who is told of every effect in the moment in which a server takes it. */
+  public interface Effects {
+    void taken(Step step, Server server);
 
-  void fenced(Server server);
-}
+    void fenced(Server server);
+  }
 }

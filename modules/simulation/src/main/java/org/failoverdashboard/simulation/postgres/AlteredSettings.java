@@ -47,7 +47,7 @@ public final class AlteredSettings {
   }
 
   /**
-   * The same for an old primary.
+   * Fences an old primary.
    *
    * @param holding false when it is read-only, and nothing else
    */

@@ -73,7 +73,7 @@ final class Commits {
     }
   }
 
-  /** The same for that commit, if it is the standbys that it waits for. */
+  /** Cancels the wait of that commit, if it is the standbys that it waits for. */
   boolean cancel(String what) {
     List<Waiting> cancelled = waiting.stream().filter(one -> one.row().is(what)).toList();
     waiting.removeAll(cancelled);

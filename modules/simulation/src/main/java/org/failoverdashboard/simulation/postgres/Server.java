@@ -325,7 +325,7 @@ public final class Server {
     rejecting = kind;
   }
 
-  /** The same, and those there are end too. */
+  /** It takes no new connection, and those there are end too. */
   public void rejectAll(FailureKind kind) {
     reject(kind);
     List.copyOf(sessions).forEach(ServerSession::reset);

@@ -384,14 +384,14 @@ public final class Statements {
     return tables.failovers().stream().filter(row -> row.id.equals(id)).findFirst();
   }
 
-/** Who is told of every change of the records: the world, which keeps the books. */
-public interface Books {
-  /** A failover exists from now on. */
-  void claimed(Electorate electorate, long term, String rule, String observer);
+  /** Who is told of every change of the records: the world, which keeps the books. */
+  public interface Books {
+    /** A failover exists from now on. */
+    void claimed(Electorate electorate, long term, String rule, String observer);
 
-  /** Another node is named the primary. */
-  void published(Cluster cluster, NodeId primary, String why);
+    /** Another node is named the primary. */
+    void published(Cluster cluster, NodeId primary, String why);
 
-  void ended(Cluster cluster, long term, String how);
-}
+    void ended(Cluster cluster, long term, String how);
+  }
 }

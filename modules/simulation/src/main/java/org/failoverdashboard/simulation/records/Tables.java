@@ -1,7 +1,5 @@
 package org.failoverdashboard.simulation.records;
 
-import org.jspecify.annotations.Nullable;
-import org.failoverdashboard.core.supervise.Situation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,11 +13,13 @@ import java.util.function.LongSupplier;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** What the control database holds. */
 public final class Tables {
@@ -226,28 +226,28 @@ public final class Tables {
     }
   }
 
-/** A cluster as the control database has it. */
-static final class ClusterRow {
-  private Cluster cluster;
+  /** A cluster as the control database has it. */
+  static final class ClusterRow {
+    private Cluster cluster;
 
-  ClusterRow(Cluster cluster) {
-    this.cluster = cluster;
-  }
+    ClusterRow(Cluster cluster) {
+      this.cluster = cluster;
+    }
 
-  Cluster cluster() {
-    return cluster;
-  }
+    Cluster cluster() {
+      return cluster;
+    }
 
-  void change(Cluster changed) {
-    cluster = changed;
-  }
+    void change(Cluster changed) {
+      cluster = changed;
+    }
 
-  void raiseTerm() {
-    cluster = cluster.in(cluster.term() + 1, cluster.primary());
-  }
+    void raiseTerm() {
+      cluster = cluster.in(cluster.term() + 1, cluster.primary());
+    }
 
-  void primary(@Nullable NodeId primary) {
-    cluster = cluster.in(cluster.term(), primary);
+    void primary(@Nullable NodeId primary) {
+      cluster = cluster.in(cluster.term(), primary);
+    }
   }
-}
 }

@@ -1,10 +1,10 @@
 package org.failoverdashboard.simulation.world;
 
-import java.util.Locale;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * A world: servers, clients, observers and all that is between them, in virtual time. Equal seeds
  * and equal faults give equal worlds.
  */
-public final class World implements Happenings, Statements.Books, Surroundings.Effects, AutoCloseable {
+public final class World
+    implements Happenings, Statements.Books, Surroundings.Effects, AutoCloseable {
   private static final Duration SERVER_TICK = Duration.ofMillis(100);
   private static final String BY_HAND = "by hand";
 
@@ -474,22 +475,23 @@ public final class World implements Happenings, Statements.Books, Surroundings.E
     return booksOf(cluster.nodes().getFirst().name());
   }
 
-/** What happened in a world, a line each, for people. */
-public static final class Trace {
-  private final Scheduler scheduler;
-  private final List<String> lines = new ArrayList<>();
+  /** What happened in a world, a line each, for people. */
+  public static final class Trace {
+    private final Scheduler scheduler;
+    private final List<String> lines = new ArrayList<>();
 
-  Trace(Scheduler scheduler) {
-    this.scheduler = scheduler;
-  }
+    Trace(Scheduler scheduler) {
+      this.scheduler = scheduler;
+    }
 
-  public void add(String who, String what) {
-    lines.add(String.format(Locale.ROOT, "%10.3f ms  %-12s %s", scheduler.now() / 1e6, who, what));
-  }
+    public void add(String who, String what) {
+      lines.add(
+          String.format(Locale.ROOT, "%10.3f ms  %-12s %s", scheduler.now() / 1e6, who, what));
+    }
 
-  @Override
-  public String toString() {
-    return String.join("\n", lines);
+    @Override
+    public String toString() {
+      return String.join("\n", lines);
+    }
   }
-}
 }

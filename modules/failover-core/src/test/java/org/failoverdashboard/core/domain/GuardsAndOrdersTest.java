@@ -1,0 +1,259 @@
+package org.failoverdashboard.core.domain;
+
+import static org.failoverdashboard.core.domain.RuleTableTest.rule;
+import static org.failoverdashboard.core.domain.RuleTableTest.running;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Obstacle;
+import org.failoverdashboard.core.api.Order;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Storm;
+import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.regions.api.Response;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What forbids a failover, and what an order lifts of that. */
+final class GuardsAndOrdersTest {
+  static Stream<Arguments> guards() {
+    return Stream.of(
+        Arguments.of("paused", TestCluster.dead().paused()),
+        Arguments.of("automatic-failover-off", TestCluster.dead().automaticFailover(false)),
+        Arguments.of("primary-in-maintenance", TestCluster.dead().maintenance("alpha")),
+        Arguments.of("not-leading", TestCluster.dead().circumstances(c -> led(c, false, true))),
+        Arguments.of(
+            "control-database-down", TestCluster.dead().circumstances(c -> led(c, true, false))),
+        Arguments.of(
+            "warm-up", TestCluster.dead().circumstances(c -> since(c, Duration.ofMillis(4_999)))),
+        Arguments.of(
+            "cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ofMillis(59_999)))),
+        Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
+        Arguments.of("storm-brake", TestCluster.dead().circumstances(GuardsAndOrdersTest::stormy)));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("guards")
+  void eachGuardAloneForbidsAFailoverAndNamesItsOverride(String guard, TestCluster cluster) {
+    Decision decision = cluster.snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo("vetoed");
+    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly(guard);
+    assertThat(decision.vetoes()).allSatisfy(veto -> assertThat(veto.override()).isNotBlank());
+    assertThat(decision.reason()).isEqualTo(decision.vetoes().getFirst().reason());
+  }
+
+  static Stream<TestCluster> justAllowed() {
+    return Stream.of(
+        TestCluster.dead().circumstances(c -> since(c, Duration.ofSeconds(5))),
+        TestCluster.dead().circumstances(c -> last(c, Duration.ofSeconds(60))),
+        TestCluster.dead().observersRequired(2).votes(new Vote("there", Kind.PRIMARY_DEAD)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("justAllowed")
+  void aGuardLetsGoAtItsLimit(TestCluster cluster) {
+    assertThat(cluster.snapshot().decide().outcome()).isEqualTo(Outcome.FAIL_OVER);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      value = Kind.class,
+      names = {
+        "PRIMARY_SUSPECTED",
+        "PRIMARY_UNREACHABLE",
+        "NO_PRIMARY",
+        "TWO_PRIMARIES",
+        "UNKNOWN"
+      })
+  void anObserverWithoutProofOfItsOwnDoesNotCountAsAgreeing(Kind kind) {
+    TestCluster cluster = TestCluster.dead().observersRequired(2).votes(new Vote("there", kind));
+
+    assertThat(cluster.snapshot().decide().rule()).isEqualTo("vetoed");
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      value = Kind.class,
+      names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED", "WRITES_STALLED", "PRIMARY_REJECTING"})
+  void whoeverThePrimaryAnswersIsNamedAndWhoseTroubleItIsToo(Kind kind) {
+    TestCluster cluster = TestCluster.dead().votes(new Vote("there", kind));
+
+    Decision decision = cluster.snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo("seen-by-others");
+    assertThat(decision.reason()).contains("it answers there", "between it and here");
+  }
+
+  @Test
+  void anotherObserversGoodWordIsNotWantedWhereThePrimaryAnswersHere() {
+    TestCluster cluster = TestCluster.healthy().votes(new Vote("there", Kind.HEALTHY));
+
+    assertThat(cluster.snapshot().decide().rule()).isEqualTo("healthy");
+  }
+
+  static Stream<Arguments> liftable() {
+    return Stream.of(
+        Arguments.of("cool-down", TestCluster.dead().circumstances(c -> last(c, Duration.ZERO))),
+        Arguments.of("warm-up", TestCluster.dead().circumstances(c -> since(c, Duration.ZERO))),
+        Arguments.of("storm-brake", TestCluster.dead().circumstances(GuardsAndOrdersTest::stormy)),
+        Arguments.of("not-enough-observers", TestCluster.dead().observersRequired(2)),
+        Arguments.of("seen-by-others", TestCluster.dead().votes(new Vote("there", Kind.HEALTHY))),
+        Arguments.of("loss-not-allowed", TestCluster.dead().refuses("gamma")),
+        Arguments.of("silent-without-quorum", TestCluster.silent("").maxLossBytes(1 << 20)),
+        Arguments.of("not-proved", TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
+        Arguments.of("not-proved", TestCluster.dead().fails("alpha", FailureKind.AUTHENTICATION)),
+        Arguments.of("not-proved", TestCluster.healthy().readOnly("alpha", 1000, 1)),
+        Arguments.of("not-proved", TestCluster.healthy().refusesForLong("alpha")));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("liftable")
+  void anOrderLiftsWhatItNamesAndNothingElse(String lifted, TestCluster cluster) {
+    assertThat(cluster.ordered().snapshot().decide().outcome())
+        .as("an order that lifts nothing")
+        .isNotEqualTo(Outcome.FAIL_OVER);
+
+    Decision decision = cluster.ordered(lifted).snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo("ordered");
+    assertThat(decision.reason()).contains("ordered by ops: because I say so");
+  }
+
+  @Test
+  void whatAnOrderLiftedIsTold() {
+    TestCluster cluster =
+        TestCluster.dead().circumstances(c -> last(c, Duration.ZERO)).ordered("cool-down");
+
+    Decision decision = cluster.snapshot().decide();
+
+    assertThat(decision.vetoes()).isEmpty();
+    assertThat(decision.lifted()).extracting(Veto::guard).containsExactly("cool-down");
+  }
+
+  @Test
+  void thatItIsOrderedLiftsThatTheProgramMayNotActByItself() {
+    TestCluster cluster = TestCluster.dead().automaticFailover(false);
+
+    assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
+  }
+
+  @Test
+  void stalledWritesNeedAsManyObserversAsADeath() {
+    TestCluster cluster =
+        TestCluster.healthy()
+            .diagnosed(Kind.WRITES_STALLED)
+            .onWritesStalled(Response.FAIL_OVER)
+            .observersRequired(2);
+    assertThat(rule(cluster)).isEqualTo("vetoed");
+    assertThat(rule(cluster.votes(new Vote("there", Kind.HEALTHY)))).isEqualTo("vetoed");
+
+    assertThat(rule(cluster.votes(new Vote("there", Kind.WRITES_STALLED))))
+        .isEqualTo("writes-given-up");
+  }
+
+  @Test
+  void thatWritesAreStalledElsewhereIsNoProofOfDeath() {
+    TestCluster cluster =
+        TestCluster.dead()
+            .observersRequired(2)
+            .votes(new Vote("there", Kind.WRITES_STALLED))
+            .ordered("seen-by-others");
+
+    assertThat(rule(cluster)).isEqualTo("vetoed");
+  }
+
+  /** It is carried out as ever; who asks beforehand learns that it may not help. */
+  @Test
+  void anOrderToLeaveAFullDiskIsToldItsRiskUntilItNamesIt() {
+    Decision decision = TestCluster.healthy().lacksRoom().ordered().snapshot().decide();
+    assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
+    assertThat(decision.obstacles())
+        .singleElement()
+        .returns("no-room", Obstacle::lift)
+        .satisfies(obstacle -> assertThat(obstacle.reason()).contains("make room on its disk"));
+
+    Decision named = TestCluster.healthy().lacksRoom().ordered("no-room").snapshot().decide();
+    assertThat(named.rule()).isEqualTo("ordered");
+    assertThat(named.obstacles()).isEmpty();
+  }
+
+  @Test
+  void anOrderGivesUpAPrimaryWhoseWritesDoNotComeThrough() {
+    TestCluster cluster = TestCluster.healthy().diagnosed(Kind.WRITES_STALLED);
+
+    assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
+  }
+
+  static Stream<Arguments> neverLifted() {
+    return Stream.of(
+        Arguments.of("failover-running", TestCluster.dead().circumstances(c -> running(c))),
+        Arguments.of("competing-primaries", TestCluster.healthy().writes("beta", 1100, 2)),
+        Arguments.of("vetoed", TestCluster.dead().circumstances(c -> led(c, true, false))),
+        Arguments.of("vetoed", TestCluster.dead().circumstances(c -> led(c, false, true))),
+        Arguments.of("vetoed", TestCluster.dead().paused()),
+        Arguments.of("vetoed", TestCluster.dead().maintenance("alpha")),
+        Arguments.of("takes-writes", TestCluster.healthy()),
+        Arguments.of("commits-stalled", TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED)),
+        Arguments.of("unknown", TestCluster.dead().diagnosed(Kind.UNKNOWN)),
+        Arguments.of("unknown", TestCluster.dead().diagnosed(Kind.TWO_PRIMARIES)),
+        Arguments.of("no-candidate", TestCluster.dead().neverPromote("beta").maintenance("gamma")));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("neverLifted")
+  void someThingsNoOrderLifts(String rule, TestCluster cluster) {
+    TestCluster ordered = cluster.ordered(Order.LIFTABLE.toArray(String[]::new));
+
+    Decision decision = ordered.snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo(rule);
+    assertThat(decision.outcome()).isNotEqualTo(Outcome.FAIL_OVER);
+  }
+
+  @Test
+  void anOrderCannotNameWhatMayNotBeLifted() {
+    assertThatThrownBy(() -> TestCluster.dead().ordered("competing-primaries"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("competing-primaries");
+  }
+
+  @Test
+  void theOrderedNodeIsPromotedAlthoughAnotherIsBetter() {
+    TestCluster cluster = TestCluster.dead().priority("beta", 9).orderedFor("gamma");
+
+    Decision decision = cluster.snapshot().decide();
+
+    assertThat(decision.rule()).isEqualTo("ordered");
+    assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
+    assertThat(decision.reason()).contains("gamma is next");
+  }
+
+  private static Circumstances led(Circumstances c, boolean leading, boolean up) {
+    return new Circumstances(leading, up, false, c.sinceStart(), null, null, c.order());
+  }
+
+  private static Circumstances since(Circumstances c, Duration start) {
+    return new Circumstances(true, true, false, start, null, null, c.order());
+  }
+
+  private static Circumstances last(Circumstances c, Duration ago) {
+    return new Circumstances(true, true, false, c.sinceStart(), ago, null, c.order());
+  }
+
+  private static Circumstances stormy(Circumstances c) {
+    Storm storm = new Storm(3, 9, Duration.ofSeconds(1), "all over the world");
+    return new Circumstances(true, true, false, c.sinceStart(), null, storm, c.order());
+  }
+}

@@ -1,0 +1,41 @@
+package org.failoverdashboard.core.plan;
+
+import java.time.Duration;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+
+/** A cluster whose primary is dead, and a failover of it among pretended servers. */
+abstract class DeadPrimary {
+  /** The old primary is watched twice while the others follow. */
+  static final Patience PATIENCE =
+      new Patience(
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(3),
+          Duration.ofSeconds(20),
+          Duration.ofSeconds(10),
+          Duration.ofMillis(400));
+
+  final TestCluster cluster = TestCluster.dead();
+  final FakeWorld world = new FakeWorld(cluster);
+  final FakeTime time = new FakeTime();
+
+  DeadPrimary() {
+    time.step = Duration.ofNanos(1);
+  }
+
+  Failover failover() {
+    return failover(world);
+  }
+
+  Failover failover(FakeWorld in) {
+    return failover(cluster, in);
+  }
+
+  Failover failover(TestCluster of, FakeWorld in) {
+    return new Failover(claim(of), in, in, in, in, in, time, PATIENCE);
+  }
+
+  static Claim claim(TestCluster of) {
+    return new Claim(new UUID(0, 7), new UUID(0, 8), 8, of.electorate(), 1);
+  }
+}

@@ -1,0 +1,270 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.failoverdashboard.core.TestCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The promoted server dies, or does not leave recovery. */
+final class FailedPromotionTest extends DeadPrimary {
+  /** Scenario 20. What beta held was read: gamma holds as much, so nothing is lost. */
+  @Test
+  void whenThePromotedServerDiesTheNextOneIsPromotedInTheSameTerm() throws InterruptedException {
+    world.afterIntent = () -> world.server("beta").down = world.promotions.isEmpty();
+
+    Ending ending = failover().carryOn(Progress.NONE);
+
+    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("gamma")));
+    assertThat(world.published).isEqualTo("gamma");
+    assertThat(world.promotions).containsExactly("gamma");
+  }
+
+  /** Scenario 20. Gamma lacks rows that beta may have acknowledged: a person decides. */
+  @Test
+  void whenTheNextOneHoldsLessTheFailoverWaits() throws InterruptedException {
+    world.server("beta").position = 1010;
+    world.afterIntent = () -> world.server("beta").down = true;
+
+    Ending ending = failover().carryOn(Progress.NONE);
+
+    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(world.promotions).isEmpty();
+  }
+
+  /** Scenario 20. It may only be this observer that lost the promoted server. */
+  @Test
+  void withoutProofThatThePromotedServerIsDeadNobodyElseIsPromoted() throws InterruptedException {
+    world.deathIsProved = false;
+    world.afterIntent = () -> world.server("beta").down = true;
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isInstanceOfSatisfying(
+            Ending.Suspended.class,
+            waits ->
+                assertThat(waits.reason())
+                    .startsWith("beta refuses connections; should beta be gone, "));
+
+    assertThat(world.promotions).isEmpty();
+    assertThat(world.published).isNull();
+    assertThat(world.log)
+        .as("nothing is under way any more")
+        .containsSubsequence("cancelled [gamma]", "cancelled [alpha]");
+  }
+
+  /** Scenario 20. Gamma streamed from beta for a moment, and holds all that beta had. */
+  @Test
+  void whoFollowedThePromotedServerThatDiedIsPromotedNext() throws InterruptedException {
+    world.onCall("prove beta", () -> gammaFollowedBetaThatDied(2));
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+    assertThat(world.promotions).containsExactly("beta", "gamma");
+  }
+
+  /** Scenario 20. That beta was promoted is known by gamma only. */
+  @Test
+  void alsoWhereNobodyHeardThatItWasPromoted() throws InterruptedException {
+    world.onCall("promote beta", () -> gammaFollowedBetaThatDied(2));
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+  }
+
+  @Test
+  void whoFollowedAnotherIsNot() throws InterruptedException {
+    world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Suspended.class);
+    assertThat(world.promotions).containsExactly("beta");
+  }
+
+  /** Scenario 20. Beta's timeline and delta's bear the same number, and are not the same. */
+  @Test
+  void whoFollowedTheOneThatDiedDoesNotFollowAnother() throws InterruptedException {
+    TestCluster four =
+        TestCluster.dead()
+            .joined("delta")
+            .receivesNothing("delta", 1000)
+            .neverPromote("gamma")
+            .synchronous("ANY 2 (alpha, beta, gamma, delta)");
+    FakeWorld ofFour = new FakeWorld(four);
+    ofFour.onCall(
+        "prove beta",
+        () -> {
+          ofFour.server("beta").down = true;
+          ofFour.server("gamma").timeline = 2;
+        });
+
+    Ending ending = failover(four, ofFour).carryOn(Progress.NONE);
+
+    assertThat(ending).isEqualTo(new Ending.Completed(four.node("delta")));
+    assertThat(ofFour.server("gamma").upstream).isEmpty();
+  }
+
+  /** Scenario 20. Gamma may have confirmed to beta what delta lacks. */
+  @Test
+  void whoStillReceivesFromTheOneThatDiedProvesNothing() throws InterruptedException {
+    TestCluster four =
+        TestCluster.dead()
+            .joined("delta")
+            .receivesNothing("delta", 1000)
+            .synchronous("ANY 1 (alpha, beta, gamma, delta)");
+    FakeWorld ofFour = new FakeWorld(four);
+    ofFour.onCall(
+        "prove beta",
+        () -> {
+          ofFour.server("beta").down = true;
+          ofFour.server("gamma").timeline = 2;
+          ofFour.server("gamma").receivesFrom = four.node("beta").replicationAddress();
+        });
+
+    Ending ending = failover(four, ofFour).carryOn(Progress.NONE);
+
+    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(ofFour.promotions).containsExactly("beta");
+  }
+
+  /** What it fetches from its archive does not come, say. */
+  @Test
+  void whoIsHeldUpInRecoveryIsFencedThereAndAnotherIsPromoted() throws InterruptedException {
+    world.server("beta").heldUp = true;
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+
+    assertThat(world.log)
+        .containsSubsequence(
+            "promote beta",
+            "failed PROMOTE beta",
+            "cancelled [gamma]",
+            "cut gamma",
+            "record [FENCE]",
+            "fence beta",
+            "promote gamma",
+            "published gamma");
+    assertThat(world.promotions).containsExactly("gamma");
+    assertThat(world.server("beta").fenced).isTrue();
+    assertThat(world.server("beta").upstream).as("it is no follower").isEmpty();
+  }
+
+  /** Its timeline is its own by then, and competes with nobody's. */
+  @Test
+  void alsoWhoHangsAfterItBeganItsOwnTimeline() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.onCall("promote beta", () -> world.server("beta").timeline = 2);
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+
+    assertThat(world.promotions).containsExactly("gamma");
+    assertThat(world.server("beta").fenced).isTrue();
+  }
+
+  /** Whoever begins anew has to ask the same slow archive for every file again. */
+  @Test
+  void whoFetchesFilesIsNotReplacedByOneThatHasToFetchThemAsWell() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("gamma").heldUpBy = "its restore_command is running";
+    world.onCall(
+        "promote beta",
+        () ->
+            world.onCall(
+                "promote beta",
+                () -> world.onCall("promote beta", () -> world.server("beta").heldUp = false)));
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+  }
+
+  @Test
+  void whoFollowedTheOneThatIsHeldUpHoldsAsMuchByThen() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("beta").position = 1010;
+    cluster.synchronous("").maxLossBytes(1_000);
+    world.onCall("promote beta", () -> world.server("gamma").position = 1010);
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+  }
+
+  @Test
+  void whoIsHeldUpIsWaitedForWhileNobodyElseHoldsAsMuch() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("beta").position = 1010;
+    cluster.synchronous("").maxLossBytes(1_000);
+
+    assertThat(failover().carryOn(Progress.NONE)).isEqualTo(new Ending.Suspended("it is held up"));
+
+    assertThat(world.promotions).isEmpty();
+    assertThat(world.server("beta").fenced).isFalse();
+  }
+
+  /** Whatever holds beta up may do so for ever, and alpha was fenced only when it came back. */
+  @Test
+  void anOldPrimaryThatIsBackServesAgainWhileNobodyCanBePromoted() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("beta").position = 1010;
+    cluster.synchronous("").maxLossBytes(1_000);
+    world.afterIntent = () -> world.server("alpha").down = false;
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Suspended("it is held up; alpha is back instead"));
+
+    assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
+    assertThat(world.server("alpha").fenced).isFalse();
+    assertThat(world.server("beta").fenced).isTrue();
+  }
+
+  /** Whoever ordered it away from a primary that answers does not get that one back. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void soItDoesWhenAnotherObserverCarriesTheFailoverOn(boolean ordered)
+      throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("beta").upstream = "";
+    world.server("alpha").down = false;
+    world.intents.add("FENCE alpha");
+    world.promoting = cluster.node("beta").id();
+    cluster.synchronous("").maxLossBytes(1_000);
+    if (ordered) {
+      cluster.ordered();
+    }
+
+    Claim claim = claim(cluster).knowing(false);
+    Failover failover = new Failover(claim, world, world, world, world, world, time, PATIENCE);
+    assertThat(failover.carryOn(world.progress(claim))).isInstanceOf(Ending.Suspended.class);
+
+    assertThat(world.server("alpha").fenced).isEqualTo(ordered);
+  }
+
+  /** It may have acknowledged something before the fence was in force. */
+  @Test
+  void whoLeavesRecoveryBeforeItIsFencedThereIsThePrimary() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.onCall("fence beta", () -> world.server("beta").heldUp = false);
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+    assertThat(world.promotions).containsExactly("beta");
+  }
+
+  private void gammaFollowedBetaThatDied(int timeline) {
+    world.server("beta").down = true;
+    world.server("gamma").timeline = timeline;
+  }
+
+  /** Scenario 9. Found only when the standbys were cut and read. */
+  @Test
+  void aStandbyOnALaterTimelineStopsTheFailover() throws InterruptedException {
+    world.server("gamma").timeline = 2;
+    world.server("gamma").position = 2_000;
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isInstanceOfSatisfying(
+            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("competing-histories"));
+    assertThat(world.promotions).isEmpty();
+    assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
+  }
+}

@@ -1,0 +1,223 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What keeps the old primary from acknowledging writes during a failover. */
+final class FailoverFenceTest extends DeadPrimary {
+  /** An earlier leader intended to promote it, and the old primary is there again. */
+  @Test
+  void anOldPrimaryIsFencedAlsoWhereAPromotionIsFinished() throws InterruptedException {
+    world.server("alpha").down = false;
+    world.promoting = cluster.node("beta").id();
+    world.server("beta").upstream = "";
+
+    assertThat(failover().carryOn(world.progress(claim(cluster))))
+        .isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log).containsSubsequence("fence alpha", "promote beta");
+  }
+
+  @Test
+  void nothingIsUnderWayWithTheOldPrimaryWhenAllIsGivenBack() throws InterruptedException {
+    world.server("gamma").down = true;
+
+    failover().carryOn(Progress.NONE);
+
+    assertThat(world.log).containsSubsequence("cancelled [alpha]", "restore beta");
+  }
+
+  @Test
+  void anOldPrimaryThatAnswersIsFencedBeforeAnyoneIsPromoted() throws InterruptedException {
+    world.server("alpha").down = false;
+    cluster.synchronous("").maxLossBytes(1);
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.server("alpha").fenced).isTrue();
+    assertThat(world.log)
+        .containsSubsequence("record [FENCE]", "fence alpha", "promote beta", "published beta")
+        .contains("fenced: alpha was made read-only, 3 of its sessions ended")
+        .filteredOn("fence alpha"::equals)
+        .as("once it is, it is")
+        .hasSize(1);
+  }
+
+  @Test
+  void anOldPrimaryThatReturnsWhileAnotherIsPromotedIsFenced() throws InterruptedException {
+    cluster.synchronous("").maxLossBytes(1);
+    world.afterIntent = () -> world.server("alpha").down = false;
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.server("alpha").fenced).isTrue();
+    assertThat(world.log)
+        .containsSubsequence(
+            "record [PROMOTE, REPOINT, PROVE]", "fence alpha", "promote beta", "published beta")
+        .contains("fenced: alpha was made read-only, 3 of its sessions ended");
+  }
+
+  /** It has its writers back, and was lost before the switchover could end. */
+  @Test
+  void alsoWhereTheFailoverGrewOutOfASwitchover() throws InterruptedException {
+    cluster.synchronous("").maxLossBytes(1);
+    world.afterIntent = () -> world.server("alpha").down = false;
+    Claim switchover =
+        new Claim(
+            new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
+
+    Failover failover = new Failover(switchover, world, world, world, world, world, time, PATIENCE);
+    assertThat(failover.carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log)
+        .containsSubsequence("record [PROMOTE, REPOINT, PROVE]", "fence alpha", "promote beta");
+  }
+
+  /** Whether it did is not known: it refused connections when it was asked. */
+  @Test
+  void aFenceThatAnEarlierLeaderMayHaveRaisedIsRaisedAgainWhenItReturns()
+      throws InterruptedException {
+    cluster.synchronous("").maxLossBytes(1);
+    world.intents.add("FENCE alpha");
+    world.afterIntent = () -> world.server("alpha").down = false;
+
+    assertThat(failover().carryOn(world.progress(claim(cluster))))
+        .isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.server("alpha").fenced).isTrue();
+  }
+
+  /** It may have done what was asked of it, and only its answer be missing. */
+  @Test
+  void givingUpWaitsForAnOldPrimaryThatMayBeFenced() throws InterruptedException {
+    world.server("alpha").down = false;
+    world.server("alpha").silent = true;
+    world.server("gamma").down = true;
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new Ending.Suspended("the old primary may be fenced, and it does not answer"));
+    assertThat(world.log).contains("record [RESTORE, LIFT]");
+  }
+
+  /** A disk that is full, say, lets it be neither cut nor given anything back. */
+  @Test
+  void aStandbyThatCannotBeChangedHoldsNobodyUpOnceThePrimaryServes() throws InterruptedException {
+    world.kept.put(cluster.node("gamma").id(), "host=alpha");
+    world.server("gamma").down = true;
+    Progress begun = world.progress(claim(cluster));
+
+    assertThat(failover().giveUp(begun, "proof-lost", "nobody knows"))
+        .isEqualTo(new Ending.Suspended("not every standby has its upstream back"));
+    assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
+        .isInstanceOf(Ending.Abandoned.class);
+  }
+
+  @Test
+  void givingUpWaitsForTheControlDatabase() throws InterruptedException {
+    world.databaseDown = true;
+
+    assertThat(failover().giveUp(Progress.NONE, "primary-back", "it is back"))
+        .isEqualTo(new Ending.Suspended("the control database is down"));
+  }
+
+  @Test
+  void refusalIsProofThatTheOldPrimaryAcknowledgesNothing() throws InterruptedException {
+    cluster.synchronous("").maxLossBytes(1);
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log)
+        .contains("fenced: alpha refuses connections")
+        .noneMatch(said -> said.startsWith("not fenced"));
+  }
+
+  /** Cut off with its clients, the old primary would go on answering them. */
+  @Test
+  void theQuorumDoesNotFenceThoseWhoDoNotWaitForIt() throws InterruptedException {
+    cluster.exempt("ROLE app").maintenance("alpha");
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log)
+        .contains("not fenced: these do not wait for a standby: ROLE app")
+        .noneMatch(said -> said.startsWith("fenced"));
+  }
+
+  /** They wait until a standby has written what they commit. */
+  @Test
+  void whoWaitsForLessThanADiskIsFencedToo() throws InterruptedException {
+    cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log).noneMatch(said -> said.startsWith("not fenced"));
+  }
+
+  @Test
+  void itsOldPrimaryIsFencedWhereItAnswers() throws InterruptedException {
+    cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
+    world.server("alpha").down = false;
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log).anyMatch(said -> said.startsWith("fenced: alpha was made read-only"));
+  }
+
+  /** Read-only is a default, which they may turn off, and no standby has to confirm them. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "ANY 1 (alpha, beta, gamma)"})
+  void norDoesTheFenceOfAnOldPrimaryThatAnswers(String synchronous) throws InterruptedException {
+    cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
+    world.server("alpha").down = false;
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.server("alpha").fenced).isTrue();
+    assertThat(world.log)
+        .contains("not fenced: these do not wait for a standby: ROLE app")
+        .noneMatch(said -> said.startsWith("fenced"));
+  }
+
+  @Test
+  void fencingIsNotToldWhereNothingProvesIt() throws InterruptedException {
+    cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+
+    assertThat(world.log)
+        .contains("not fenced: commits wait for no standby")
+        .noneMatch(said -> said.startsWith("fenced"));
+  }
+
+  @Test
+  void givingUpLiftsTheFence() throws InterruptedException {
+    world.server("alpha").down = false;
+    world.server("gamma").down = true;
+
+    Ending ending = failover().carryOn(Progress.NONE);
+
+    assertThat(ending).isInstanceOf(Ending.Abandoned.class);
+    assertThat(world.log)
+        .containsSubsequence("fence alpha", "record [RESTORE, LIFT]", "lift alpha");
+    assertThat(world.server("alpha").fenced).isFalse();
+  }
+
+  @Test
+  void aFenceThatAnEarlierLeaderMayHaveRaisedIsLiftedBeforeGivingUpEnds()
+      throws InterruptedException {
+    world.intents.add("FENCE alpha");
+
+    Ending ending = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+
+    world.server("alpha").down = false;
+    world.server("alpha").fenced = true;
+    ending = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(ending).isInstanceOf(Ending.Abandoned.class);
+    assertThat(world.server("alpha").fenced).isFalse();
+  }
+}
