@@ -4,7 +4,6 @@ import java.util.List;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind.Meaning;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.ServerState;
 import org.failoverdashboard.monitoring.api.Watching;
@@ -47,7 +46,6 @@ final class Promoted {
         && answering.stream().allMatch(node -> node.answeredSince(since))
         && answering.stream().noneMatch(node -> streamsFrom(node, address));
   }
-
 
   private static boolean streamsFrom(NodeObservations node, HostPort address) {
     return node.current()

@@ -1,8 +1,7 @@
 package org.failoverdashboard.core.domain;
 
-import static org.failoverdashboard.core.domain.RuleTableTest.rule;
-import static org.failoverdashboard.core.domain.RuleTableTest.running;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.core.domain.RuleTableTest.rule;
 
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;

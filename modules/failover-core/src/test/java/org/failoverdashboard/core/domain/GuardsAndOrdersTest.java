@@ -1,9 +1,9 @@
 package org.failoverdashboard.core.domain;
 
-import static org.failoverdashboard.core.domain.RuleTableTest.rule;
-import static org.failoverdashboard.core.domain.RuleTableTest.running;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.core.domain.RuleTableTest.rule;
+import static org.failoverdashboard.core.domain.RuleTableTest.running;
 
 import java.time.Duration;
 import java.util.stream.Stream;

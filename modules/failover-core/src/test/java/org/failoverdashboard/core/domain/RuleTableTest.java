@@ -1,12 +1,12 @@
 package org.failoverdashboard.core.domain;
 
-import org.failoverdashboard.core.api.Circumstances;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Veto;

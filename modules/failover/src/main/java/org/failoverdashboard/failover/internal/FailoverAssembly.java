@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.core.supervise.Sightings;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -22,6 +21,7 @@ import org.failoverdashboard.core.supervise.Means;
 import org.failoverdashboard.core.supervise.Patroni;
 import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.core.supervise.Rejoiner;
+import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.failover.api.Appointments;

@@ -452,8 +452,8 @@ final class Fence {
   }
 
   /**
-   * Lowers the fence of one that is to take writes, and may be read-only by its own file: a fence writes
-   * over what said otherwise.
+   * Lowers the fence of one that is to take writes, and may be read-only by its own file: a fence
+   * writes over what said otherwise.
    */
   static boolean open(Connection connection) throws SQLException {
     lower(connection);

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.core.supervise.Sightings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Function;
@@ -10,6 +9,7 @@ import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;

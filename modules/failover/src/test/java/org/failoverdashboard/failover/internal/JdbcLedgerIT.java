@@ -1,20 +1,17 @@
 package org.failoverdashboard.failover.internal;
 
-import static org.assertj.core.api.Assertions.tuple;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.ToldIncident;
-import org.failoverdashboard.lab.fixture.Eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +25,9 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.supervise.Leftover;
+import org.failoverdashboard.core.supervise.ToldIncident;
+import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Actor;

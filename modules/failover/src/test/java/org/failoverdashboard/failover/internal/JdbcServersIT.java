@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import org.failoverdashboard.core.supervise.Sightings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
@@ -27,6 +26,7 @@ import org.failoverdashboard.core.plan.RecoveryException;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Servers.Promoted;
+import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;

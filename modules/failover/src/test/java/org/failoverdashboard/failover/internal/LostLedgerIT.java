@@ -2,26 +2,13 @@ package org.failoverdashboard.failover.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.tuple;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.ToldIncident;
-import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.junit.jupiter.api.Test;
 
 /** The control database has lost a term or a failover, which is recorded again. */

@@ -1,6 +1,5 @@
 package org.failoverdashboard.simulation.observer;
 
-import org.failoverdashboard.core.supervise.Sightings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
@@ -22,12 +20,11 @@ import org.failoverdashboard.core.supervise.LeaseBelief;
 import org.failoverdashboard.core.supervise.Means;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Rejoiner;
+import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
@@ -206,13 +203,14 @@ public final class Observer {
 
   private SqlServers servers(ClusterId cluster) {
     Sightings sightings = new Sightings(watches, cluster);
- return new SqlServers(process, connections, sightings::gone, sightings::timeline,
+    return new SqlServers(
+        process,
+        connections,
+        sightings::gone,
+        sightings::timeline,
         around.effects(),
         around.sabotage());
   }
-
-
-
 
   private void observed(ClusterObserved observed) {
     receiverTimeouts.observed(observed.observations());
