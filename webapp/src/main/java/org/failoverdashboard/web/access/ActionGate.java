@@ -13,8 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.web.access.Gate.Permission;
 import org.failoverdashboard.web.problem.ProblemWriter;
-import org.failoverdashboard.web.security.Identified;
+import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public class ActionGate implements ActionListener {
 
   private static boolean allowed(String action) {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
-    Optional<Identity> who = Identified.in((HttpServletRequest) context.getRequest());
+    Optional<Identity> who = RequestIdentity.in((HttpServletRequest) context.getRequest());
     return who.isPresent()
         && CDI.current()
                 .select(Gate.class)

@@ -14,7 +14,8 @@ import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.web.security.Identified;
+import org.failoverdashboard.web.access.Gate.Permission;
+import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** Whoever sent the request that is being answered. */
@@ -25,7 +26,7 @@ public class Caller {
 
   /** Empty where anybody may come. */
   public Optional<Identity> identity() {
-    return Identified.in(request);
+    return RequestIdentity.in(request);
   }
 
   /**

@@ -221,7 +221,7 @@ public class Holders implements Authority {
     return sentences.stream().distinct().collect(Collectors.joining(" "));
   }
 
-  /** The same for a header; null for none. */
+  /** What {@link #unknown} says, as the value of a header; null where it says nothing. */
   @Nullable String warning(@Nullable List<@Nullable String> grants) {
     String sentences = unknown(grants);
     return sentences.isEmpty() ? null : sentences;

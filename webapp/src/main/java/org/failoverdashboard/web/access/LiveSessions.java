@@ -16,7 +16,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.access.api.Identities;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.web.security.Identified;
+import org.failoverdashboard.web.access.Gate.Permission;
+import org.failoverdashboard.web.security.RequestIdentity;
 import org.failoverdashboard.web.security.Turnstile;
 
 /**
@@ -59,7 +60,7 @@ public class LiveSessions {
 
   /** What whoever opened it is to be told of; empty, and closed, when nothing or too many. */
   public Optional<Visible> admit(Session session) {
-    Optional<Identity> who = Identified.behind(session.getUserPrincipal());
+    Optional<Identity> who = RequestIdentity.behind(session.getUserPrincipal());
     Optional<Visible> visible = who.flatMap(this::sees);
     if (visible.isEmpty()) {
       close(session, NOTHING_TO_SEE);

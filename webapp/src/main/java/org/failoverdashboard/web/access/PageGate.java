@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.web.problem.ProblemWriter;
-import org.failoverdashboard.web.security.Identified;
 import org.failoverdashboard.web.security.Pages;
+import org.failoverdashboard.web.security.RequestIdentity;
 
 /**
  * Asks the gate for every page, whatever else is answered by servlets, and the WebSocket's
@@ -33,7 +33,7 @@ public class PageGate extends HttpFilter {
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    Optional<Identity> who = Identified.in(request);
+    Optional<Identity> who = RequestIdentity.in(request);
     String path = path(request);
     if (who.isEmpty() || path.startsWith(REST)) {
       chain.doFilter(request, response);

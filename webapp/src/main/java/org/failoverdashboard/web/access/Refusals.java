@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.failoverdashboard.web.access.Gate.Permission;
 import org.failoverdashboard.web.problem.Problem;
 
 /** What whoever may not do something is told. */

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.web.access.Gate.Permission;
 import org.failoverdashboard.web.problem.Problem;
-import org.failoverdashboard.web.security.Identified;
+import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public class RestGate implements ContainerRequestFilter {
   public void filter(ContainerRequestContext context) {
     Asked asked = asked(resource.getResourceClass(), resource.getResourceMethod());
     Identity who =
-        Identified.in(request)
+        RequestIdentity.in(request)
             .orElseThrow(() -> new IllegalStateException("REST was asked by nobody"));
     String cluster = cluster(asked.template(), context);
     Permission verdict = gate.check(who, asked.operation(), asked.words(), cluster);

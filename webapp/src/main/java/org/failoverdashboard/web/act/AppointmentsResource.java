@@ -111,7 +111,7 @@ public class AppointmentsResource {
     if (at == null) {
       throw new InvalidInputException("at", "is required: when it is to be begun");
     }
-    return Moments.parse(at).orElseThrow(() -> new InvalidInputException("at", Moments.wrong(at)));
+    return Moments.read("at", at);
   }
 
   /** Beyond what a duration holds it is as wrong as beyond the longest window. */

@@ -24,7 +24,6 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Alerts;
 import org.failoverdashboard.alerting.api.Channels;
 import org.failoverdashboard.alerting.api.Silence;
-import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Gate;
 import org.failoverdashboard.web.act.ReasonForm;
@@ -74,9 +73,7 @@ public class AlertsResource {
           @QueryParam("as_of")
           @Nullable String asOf) {
     if (asOf != null) {
-      Instant moment =
-          Moments.parse(asOf)
-              .orElseThrow(() -> new InvalidInputException("as_of", Moments.wrong(asOf)));
+      Instant moment = Moments.read("as_of", asOf);
       return new AlertList(seen(alerts.openAt(moment)), List.of(), List.of());
     }
     return new AlertList(

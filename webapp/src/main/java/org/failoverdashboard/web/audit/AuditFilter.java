@@ -29,7 +29,7 @@ public record AuditFilter(
   private static final int MOST_WORDS = 10;
 
   /**
-   * The same, checked.
+   * What history is asked for, once the filter is checked.
    *
    * @param audited only of these clusters
    * @throws InvalidInputException with every field that is wrong

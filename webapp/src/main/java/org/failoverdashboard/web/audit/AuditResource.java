@@ -24,6 +24,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.audit.Audit;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
@@ -34,6 +35,7 @@ import org.failoverdashboard.web.rest.EventItem;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.ReadFrom;
+import org.jspecify.annotations.Nullable;
 
 /** Everything that people and keys did or tried, allowed or denied. */
 @Path("audit")
@@ -108,5 +110,35 @@ public class AuditResource {
 
   private String line(AuditFormat as, RecordedEvent event) throws IOException {
     return as.line(EventItem.of(event), json);
+  }
+
+  /** The filters of the audit in an address. Read by hand: a bad value is a 400 that says why. */
+  public static class AuditParameters {
+    @QueryParam("actor")
+    @Parameter(description = "The name of a person or a key")
+    @Nullable String actor;
+
+    @QueryParam("object")
+    @Parameter(description = "What it was about: cluster:orders, orders, orders/orders-us-east-1")
+    @Nullable String object;
+
+    @QueryParam("from")
+    @Parameter(description = "Only from this moment on: 2026-11-24T12:00:00Z")
+    @Nullable String from;
+
+    @QueryParam("to")
+    @Parameter(description = "Only before this moment")
+    @Nullable String to;
+
+    @QueryParam("text")
+    @Parameter(description = "Words, or beginnings of words, that must all stand in the event")
+    @Nullable String text;
+
+    /**
+     * @param audited only of these clusters
+     */
+    AuditQuery query(Visible audited) {
+      return new AuditFilter(actor, object, from, to, text).query(audited);
+    }
   }
 }

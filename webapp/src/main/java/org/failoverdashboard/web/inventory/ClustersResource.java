@@ -65,7 +65,7 @@ public class ClustersResource {
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
-    edits.write(new InventoryEdit.CreateCluster(Bodies.required(form)), check);
+    edits.write(new InventoryEdit.CreateCluster(Edits.required(form)), check);
     String name = String.valueOf(form.name());
     return Versions.created(uri.getAbsolutePathBuilder().path(name).build(), edits.cluster(name));
   }
@@ -91,7 +91,7 @@ public class ClustersResource {
       @QueryParam("check") @DefaultValue("true") boolean check,
       ClusterForm form) {
     long seen = Versions.seen(ifMatch);
-    edits.write(new InventoryEdit.ReplaceCluster(name, seen, Bodies.required(form)), check);
+    edits.write(new InventoryEdit.ReplaceCluster(name, seen, Edits.required(form)), check);
     return Versions.ok(edits.cluster(name));
   }
 

@@ -54,7 +54,7 @@ public class DiscoveryResource {
   @APIResponse(responseCode = "200", description = "The cluster as it was found; holds no password")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Answer discover(DiscoveryForm form) {
-    Discovered found = discovery.discover(Bodies.required(form));
+    Discovered found = discovery.discover(Edits.required(form));
     boolean create = Boolean.FALSE.equals(form.dryRun());
     if (create) {
       edits.write(new InventoryEdit.CreateCluster(found.cluster()), true);

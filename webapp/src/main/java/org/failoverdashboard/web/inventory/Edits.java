@@ -5,6 +5,7 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.NotFoundException;
 import java.util.List;
 import org.failoverdashboard.regions.api.ClusterForm;
+import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.InventoryChange;
 import org.failoverdashboard.regions.api.InventoryEdit;
 import org.failoverdashboard.regions.api.InventoryEditor;
@@ -13,6 +14,7 @@ import org.failoverdashboard.regions.api.NodeForm;
 import org.failoverdashboard.regions.api.RegionForm;
 import org.failoverdashboard.regions.api.Stored;
 import org.failoverdashboard.web.access.Caller;
+import org.jspecify.annotations.Nullable;
 
 /** Edits the inventory in the name of whoever sent the request, and finds what is stored. */
 @ApplicationScoped
@@ -64,5 +66,13 @@ public class Edits {
 
   static List<NodeForm> nodes(ClusterForm cluster) {
     return cluster.nodes() == null ? List.of() : cluster.nodes();
+  }
+
+  /** A body may be missing, or be the JSON null: both reach a resource as null. */
+  static <T> T required(@Nullable T body) {
+    if (body == null) {
+      throw new InvalidInputException("", "The request has no body; send what is to be stored.");
+    }
+    return body;
   }
 }

@@ -80,9 +80,7 @@ public class HandsOffResource {
     if (until == null) {
       return null;
     }
-    Instant end =
-        Moments.parse(until)
-            .orElseThrow(() -> new InvalidInputException("until", Moments.wrong(until)));
+    Instant end = Moments.read("until", until);
     if (!end.isAfter(time.now())) {
       throw new InvalidInputException("until", "must be a time to come, was " + until);
     }
@@ -101,7 +99,7 @@ public class HandsOffResource {
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
       @Nullable MaintenanceForm form) {
-    MaintenanceForm sent = Bodies.required(form);
+    MaintenanceForm sent = Edits.required(form);
     if (sent.on() == null) {
       throw new InvalidInputException(
           "on", "is required: true while an operator works on the node, false when that has ended");

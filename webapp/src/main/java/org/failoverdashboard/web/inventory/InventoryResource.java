@@ -97,7 +97,7 @@ public class InventoryResource {
           @DefaultValue("false")
           boolean check,
       Document form) {
-    return taken(Bodies.required(form), prune, new Options(dryRun, check));
+    return taken(Edits.required(form), prune, new Options(dryRun, check));
   }
 
   @POST
@@ -110,7 +110,7 @@ public class InventoryResource {
       @QueryParam("prune") @DefaultValue("false") boolean prune,
       @QueryParam("check") @DefaultValue("false") boolean check,
       ServerTable table) {
-    InventoryForm form = Bodies.required(table).into(editor.export());
+    InventoryForm form = Edits.required(table).into(editor.export());
     return table.changing(() -> taken(Document.of(form, null), prune, new Options(dryRun, check)));
   }
 

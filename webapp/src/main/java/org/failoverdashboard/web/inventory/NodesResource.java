@@ -58,7 +58,7 @@ public class NodesResource {
       @PathParam("cluster") String cluster,
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
-    edits.write(new InventoryEdit.CreateNode(cluster, Bodies.required(form)), check);
+    edits.write(new InventoryEdit.CreateNode(cluster, Edits.required(form)), check);
     String name = String.valueOf(form.name());
     return Versions.created(
         uri.getAbsolutePathBuilder().path(name).build(), edits.node(cluster, name));
@@ -87,7 +87,7 @@ public class NodesResource {
       @QueryParam("check") @DefaultValue("true") boolean check,
       NodeForm form) {
     long seen = Versions.seen(ifMatch);
-    edits.write(new InventoryEdit.ReplaceNode(cluster, node, seen, Bodies.required(form)), check);
+    edits.write(new InventoryEdit.ReplaceNode(cluster, node, seen, Edits.required(form)), check);
     return Versions.ok(edits.node(cluster, node));
   }
 

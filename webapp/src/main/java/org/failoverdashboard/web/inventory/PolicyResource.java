@@ -49,7 +49,7 @@ public class PolicyResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       PolicyForm form) {
     edits.write(
-        new InventoryEdit.ReplacePolicy(cluster, Versions.seen(ifMatch), Bodies.required(form)));
+        new InventoryEdit.ReplacePolicy(cluster, Versions.seen(ifMatch), Edits.required(form)));
     return answer(edits.cluster(cluster));
   }
 

@@ -60,7 +60,7 @@ public class RegionsResource {
   @APIResponse(responseCode = "201", description = "Created; Location and ETag say where and which")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
-    edits.write(new InventoryEdit.CreateRegion(Bodies.required(form)));
+    edits.write(new InventoryEdit.CreateRegion(Edits.required(form)));
     String code = String.valueOf(form.code());
     return Versions.created(uri.getAbsolutePathBuilder().path(code).build(), edits.region(code));
   }
@@ -85,7 +85,7 @@ public class RegionsResource {
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
       RegionForm form) {
     edits.write(
-        new InventoryEdit.ReplaceRegion(code, Versions.seen(ifMatch), Bodies.required(form)));
+        new InventoryEdit.ReplaceRegion(code, Versions.seen(ifMatch), Edits.required(form)));
     return Versions.ok(edits.region(code));
   }
 

@@ -31,6 +31,7 @@ import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.web.lb.Verdict.Question;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,7 +188,7 @@ public class HaproxyAgent {
     if (!parts[0].startsWith(PREFIX) || parts.length > 1 && maxLag.isEmpty()) {
       return Optional.empty();
     }
-    return Asked.of(live, parts[0].substring(PREFIX.length()))
+    return NodeQuery.of(live, parts[0].substring(PREFIX.length()))
         .filter(asked -> !isDisputed(asked))
         .flatMap(asked -> {
           if (asked.verdict(maxLag.orElse(null)).usable()) {
@@ -198,7 +199,7 @@ public class HaproxyAgent {
   }
 
   /** Clients stay where people led them, until somebody names the primary. */
-  private static boolean isDisputed(Asked asked) {
+  private static boolean isDisputed(NodeQuery asked) {
     NodeId claimant = asked.cluster().claimant();
     NodeId node = asked.node().id();
     return asked.question() == Question.PRIMARY
@@ -213,7 +214,7 @@ public class HaproxyAgent {
    * older than the servers. Nor do readers leave a standby that lets only this program not in, or
    * whose lag nobody can tell.
    */
-  private static boolean isSure(Asked asked) {
+  private static boolean isSure(NodeQuery asked) {
     NodeState state = asked.node().state();
     if (asked.question() == Question.PRIMARY) {
       ClusterView cluster = asked.cluster();

@@ -57,7 +57,7 @@ public class LoadBalancerServlet extends HttpServlet {
       problems.write(LAG, request, response);
       return;
     }
-    Optional<Asked> asked = Asked.of(live, request.getPathInfo());
+    Optional<NodeQuery> asked = NodeQuery.of(live, request.getPathInfo());
     if (asked.isEmpty()) {
       problems.write(ADDRESS, request, response);
       return;

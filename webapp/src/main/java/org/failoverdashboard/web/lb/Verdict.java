@@ -1,5 +1,8 @@
 package org.failoverdashboard.web.lb;
 
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.monitoring.api.NodeView;
@@ -77,5 +80,23 @@ record Verdict(boolean usable, String why) {
 
   private static Verdict no(NodeView node, String why) {
     return new Verdict(false, node.name() + " " + why + ".");
+  }
+
+  /** What a load balancer wants a node for. */
+  enum Question {
+    /** Writes. */
+    PRIMARY,
+    /** Reads that may be a little old. */
+    REPLICA,
+    /** Reads from whoever is there. */
+    ANY;
+
+    static Optional<Question> named(String text) {
+      return Stream.of(values()).filter(value -> value.word().equals(text)).findFirst();
+    }
+
+    private String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 }

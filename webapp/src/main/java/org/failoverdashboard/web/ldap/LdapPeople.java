@@ -18,11 +18,10 @@ import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.web.company.Names;
+import org.failoverdashboard.web.company.CompanyPeople;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.company.TrustedSockets;
-import org.failoverdashboard.web.company.Welcome;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,7 +109,7 @@ public class LdapPeople {
       return Optional.empty();
     }
     long begun = time.nanoTime();
-    String name = Names.of(user);
+    String name = CompanyPeople.name(user);
     Optional<LdapDirectory.Found> found = found(asked, name, password);
     if (found.isEmpty()) {
       waitUntil(begun + AT_LEAST.toNanos());
@@ -142,7 +141,7 @@ public class LdapPeople {
       arrivals.lostAllRights(settings.issuer(), found.former());
       throw new RefusedException(SignInRefusal.NO_ROLE, "In no group that has a right here", known);
     }
-    return Welcome.of(
+    return CompanyPeople.admitted(
         arrivals.arrived(
             new ExternalPerson(settings.issuer(), found.subject(), found.former(), known, grants)));
   }

@@ -14,7 +14,7 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.web.security.Rejection;
+import org.failoverdashboard.web.security.AccessEvents.Rejection;
 
 /** How many attempts this instance denied, by kind: each kind is there from the start, at zero. */
 @ApplicationScoped

@@ -6,7 +6,6 @@ import com.nimbusds.jwt.JWTParser;
 import com.nimbusds.oauth2.sdk.id.Subject;
 import com.nimbusds.openid.connect.sdk.claims.LogoutTokenClaimsSet;
 import com.nimbusds.openid.connect.sdk.claims.SessionID;
-import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import jakarta.servlet.annotation.WebServlet;
 import jakarta.servlet.http.HttpServlet;
@@ -20,12 +19,10 @@ import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.Oidc.Ready;
+import org.failoverdashboard.web.security.AccessEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,10 +35,8 @@ public class BackChannelServlet extends HttpServlet {
 
   @Inject private transient Oidc oidc;
   @Inject private transient Sessions sessions;
-  @Inject private transient RefusalTelling refusals;
-  @Inject private transient Event<DomainEvent> happened;
-  @Inject private transient Ids ids;
-  @Inject private transient Time time;
+  @Inject private transient ProviderRefusals refusals;
+  @Inject private transient AccessEvents events;
 
   @Override
   protected void doPost(HttpServletRequest request, HttpServletResponse response)
@@ -85,16 +80,11 @@ public class BackChannelServlet extends HttpServlet {
   }
 
   private void tell(String person, String issuer) {
-    happened.fire(
-        new DomainEvent(
-            ids.next(),
-            "access",
-            "access.session.ended",
-            time.now(),
-            Actor.person(person),
-            null,
-            issuer + " ended a session of " + person,
-            Map.of("person", person, "issuer", issuer)));
+    events.tell(
+        "access.session.ended",
+        Actor.person(person),
+        issuer + " ended a session of " + person,
+        Map.of("person", person, "issuer", issuer));
   }
 
   private static void answer(int status, String json, HttpServletResponse response)

@@ -1,25 +1,44 @@
 package org.failoverdashboard.web.oidc;
 
+import com.nimbusds.openid.connect.sdk.claims.IDTokenClaimsSet;
+import com.nimbusds.openid.connect.sdk.claims.SessionID;
 import jakarta.inject.Inject;
 import jakarta.servlet.annotation.WebServlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.access.api.ExternalPeople;
+import org.failoverdashboard.access.api.ExternalPerson;
+import org.failoverdashboard.access.api.Identity;
+import org.failoverdashboard.access.api.Origin;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.company.CompanyPeople;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.Oidc.Ready;
-import org.failoverdashboard.web.problem.DatabaseFailures;
+import org.failoverdashboard.web.problem.PlainPage;
+import org.failoverdashboard.web.problem.Problems;
+import org.failoverdashboard.web.security.AccessEvents;
+import org.failoverdashboard.web.security.BrowserSessions;
 import org.failoverdashboard.web.security.Turnstile;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the provider sends browsers back to. Each waits here for the provider and the control
  * database, so only few may at once.
  */
-@WebServlet(Reception.BACK)
+@WebServlet(CallbackServlet.PATH)
 public class CallbackServlet extends HttpServlet {
+  static final String PATH = "/oidc/callback";
+
   private static final long serialVersionUID = 1;
   private static final int MOST = 12;
   private static final int MOST_OF_ONE = 6;
@@ -27,8 +46,12 @@ public class CallbackServlet extends HttpServlet {
   private final transient Turnstile turnstile = new Turnstile(MOST, MOST_OF_ONE);
 
   @Inject private transient Oidc oidc;
-  @Inject private transient Reception reception;
-  @Inject private transient RefusalTelling refusals;
+  @Inject private transient Sealing sealing;
+  @Inject private transient ExternalPeople people;
+  @Inject private transient BrowserSessions sessions;
+  @Inject private transient AccessEvents events;
+  @Inject private transient Time time;
+  @Inject private transient ProviderRefusals refusals;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
@@ -41,7 +64,7 @@ public class CallbackServlet extends HttpServlet {
     try {
       String next = arrive(ready.get(), request, response);
       String to = next.isEmpty() ? request.getContextPath() + "/" : next;
-      GoOn.write(to, "You are signed in. Go on", request, response);
+      PlainPage.goOn(to, "You are signed in. Go on", request, response);
     } catch (RefusedException refused) {
       refusals.tell(refused, ready.get().settings().issuer(), request, response);
     }
@@ -54,16 +77,62 @@ public class CallbackServlet extends HttpServlet {
       throw new RefusedException(SignInRefusal.BUSY, "too many come back at once");
     }
     try {
-      return reception.arrive(ready, request, response);
+      return signIn(ready, request, response);
     } catch (ControlDatabaseException away) {
       throw new RefusedException(SignInRefusal.DATABASE_AWAY, String.valueOf(away.getMessage()));
     } catch (RuntimeException failed) {
-      if (DatabaseFailures.isUnavailable(failed)) {
+      if (Problems.isDatabaseAway(failed)) {
         throw new RefusedException(SignInRefusal.DATABASE_AWAY, "The control database went away");
       }
       throw failed;
     } finally {
       turnstile.leave(address);
     }
+  }
+
+  /** Begins a session; gives where to go on to, empty for the overview. */
+  private String signIn(Ready ready, HttpServletRequest request, HttpServletResponse response)
+      throws RefusedException {
+    Journey journey =
+        Journey.take(sealing, request, response)
+            .orElseThrow(() ->
+                new RefusedException(SignInRefusal.STALE, "No sign-in was begun in this browser"));
+    URI back = ready.address(PATH, request);
+    var answer = journey.answer(ready, back, brought(request), time.now());
+    var proved =
+        ready.exchange().exchange(ready.provider(), answer.getAuthorizationCode(), journey, back);
+    Identity who = CompanyPeople.admitted(people.arrived(vouched(ready, proved, people)));
+    sessions.beginVouched(who, ready.settings().life(), origin(proved), request, response);
+    events.signedIn(who, request.getRemoteAddr());
+    return journey.next();
+  }
+
+  /** Whoever has no right any more loses what sessions there are. */
+  static ExternalPerson vouched(Ready ready, CodeExchange.Proved proved, ExternalPeople known)
+      throws RefusedException {
+    try {
+      return ready.claims().vouched(proved);
+    } catch (RefusedException refused) {
+      if (refused.refusal() == SignInRefusal.NO_ROLE) {
+        IDTokenClaimsSet claims = proved.claims();
+        known.lostAllRights(claims.getIssuer().getValue(), claims.getSubject().getValue());
+      }
+      throw refused;
+    }
+  }
+
+  private static Origin origin(CodeExchange.Proved proved) {
+    IDTokenClaimsSet claims = proved.claims();
+    @Nullable SessionID session = claims.getSessionID();
+    return new Origin(
+        claims.getIssuer().getValue(),
+        claims.getSubject().getValue(),
+        session == null ? null : session.getValue(),
+        proved.token());
+  }
+
+  private static Map<String, List<String>> brought(HttpServletRequest request) {
+    return request.getParameterMap().entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, each -> List.of(each.getValue())));
   }
 }

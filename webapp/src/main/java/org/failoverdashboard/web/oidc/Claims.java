@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.api.Grant;
-import org.failoverdashboard.web.company.Names;
+import org.failoverdashboard.web.company.CompanyPeople;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class Claims {
   /** {@code jane~sso.example.com}: with a sign that no name of somebody with a password has. */
   private String name(Map<String, Object> all) throws RefusedException {
     Object said = found(all, settings.name()).orElse(null);
-    String name = said instanceof String text ? Names.of(text) : "";
+    String name = said instanceof String text ? CompanyPeople.name(text) : "";
     if (name.isEmpty()) {
       throw new RefusedException(
           SignInRefusal.NO_NAME, "The claim " + settings.name() + " holds no name: " + kind(said));
@@ -82,7 +82,9 @@ final class Claims {
   }
 
   private static String kind(@Nullable Object said) {
-    return said == null ? "it is missing" : "letters, digits, " + Names.OTHERS + " are expected";
+    return said == null
+        ? "it is missing"
+        : "letters, digits, " + CompanyPeople.NAME_SIGNS + " are expected";
   }
 
   /** By its whole name, or step by step: {@code realm_access.roles}. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CodeExchange {
   private final OidcSettings settings;
-  private final Outgoing outgoing;
+  private final ProviderHttp http;
 
   /**
    * What the provider vouches for.
@@ -56,9 +56,9 @@ final class CodeExchange {
     }
   }
 
-  CodeExchange(OidcSettings settings, Outgoing outgoing) {
+  CodeExchange(OidcSettings settings, ProviderHttp http) {
     this.settings = settings;
-    this.outgoing = outgoing;
+    this.http = http;
   }
 
   /**
@@ -89,7 +89,7 @@ final class CodeExchange {
       return "";
     }
     try {
-      HTTPResponse said = outgoing.send(new UserInfoRequest(place, access).toHTTPRequest());
+      HTTPResponse said = http.send(new UserInfoRequest(place, access).toHTTPRequest());
       UserInfoResponse answer = UserInfoResponse.parse(said);
       @Nullable UserInfo told =
           answer.indicatesSuccess() ? answer.toSuccessResponse().getUserInfo() : null;
@@ -129,7 +129,7 @@ final class CodeExchange {
 
   private TokenResponse sent(TokenRequest request) throws RefusedException {
     try {
-      return OIDCTokenResponseParser.parse(outgoing.send(request.toHTTPRequest()));
+      return OIDCTokenResponseParser.parse(http.send(request.toHTTPRequest()));
     } catch (IOException away) {
       throw new RefusedException(
           SignInRefusal.AWAY,

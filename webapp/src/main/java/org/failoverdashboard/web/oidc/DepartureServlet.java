@@ -6,9 +6,12 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Optional;
+import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.web.company.RefusedException;
-import org.failoverdashboard.web.security.OwnPath;
+import org.failoverdashboard.web.security.Pages;
 
 /** Where the sign-in page's button leads: from here to the provider. */
 @WebServlet("/oidc/sign-in")
@@ -16,8 +19,9 @@ public class DepartureServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   @Inject private transient Oidc oidc;
-  @Inject private transient Reception reception;
-  @Inject private transient RefusalTelling refusals;
+  @Inject private transient Sealing sealing;
+  @Inject private transient Time time;
+  @Inject private transient ProviderRefusals refusals;
 
   @Override
   protected void doGet(HttpServletRequest request, HttpServletResponse response)
@@ -27,11 +31,14 @@ public class DepartureServlet extends HttpServlet {
       response.sendError(HttpServletResponse.SC_NOT_FOUND);
       return;
     }
-    String next = OwnPath.or(request.getParameter("next"), "");
+    String next = Pages.ownPathOr(request.getParameter("next"), "");
     boolean another = request.getParameter("another") != null;
     try {
-      String to = reception.depart(ready.get(), next, another, request, response).toString();
-      response.sendRedirect(to);
+      Journey journey = Journey.begin(next, time.now());
+      URI back = ready.get().address(CallbackServlet.PATH, request);
+      URI to = journey.departure(ready.get(), back, another);
+      journey.keep(sealing, request, response);
+      response.sendRedirect(to.toString());
     } catch (RefusedException refused) {
       refusals.tell(refused, ready.get().settings().issuer(), request, response);
     }

@@ -5,7 +5,9 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +15,7 @@ import org.eclipse.microprofile.config.Config;
 import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.failoverdashboard.web.security.SignIn;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +29,28 @@ public class Oidc {
   private static final System.Logger LOG = System.getLogger(Oidc.class.getName());
 
   /** All that it takes to ask the provider. */
-  record Ready(OidcSettings settings, ProviderSource source, CodeExchange exchange, Claims claims) {
+  record Ready(
+      OidcSettings settings, Provider.Source source, CodeExchange exchange, Claims claims) {
     Provider provider() throws RefusedException {
       try {
         return source.get();
       } catch (IOException away) {
         throw new RefusedException(SignInRefusal.AWAY, String.valueOf(away.getMessage()));
+      }
+    }
+
+    /** An address of this program as browsers reach it. */
+    URI address(String path, HttpServletRequest request) throws RefusedException {
+      String sent = request.getRequestURL().toString();
+      String base =
+          settings
+              .own()
+              .map(URI::toString)
+              .orElseGet(() -> sent.substring(0, sent.length() - request.getRequestURI().length()));
+      try {
+        return URI.create(base.replaceFirst("/$", "") + request.getContextPath() + path);
+      } catch (IllegalArgumentException nonsense) {
+        throw new RefusedException(SignInRefusal.STALE, "The request names no host");
       }
     }
   }
@@ -65,12 +84,12 @@ public class Oidc {
 
   private void prepare(OidcSettings settings, List<String> wrong) {
     try {
-      Outgoing outgoing = Outgoing.trusting(settings.authorities());
+      ProviderHttp http = ProviderHttp.trusting(settings.authorities());
       ready =
           new Ready(
               settings,
-              new ProviderSource(() -> Provider.discover(settings, outgoing), time),
-              new CodeExchange(settings, outgoing),
+              new Provider.Source(() -> Provider.discover(settings, http), time),
+              new CodeExchange(settings, http),
               new Claims(settings));
     } catch (IOException unreadable) {
       wrong.add(

@@ -14,10 +14,14 @@ import com.nimbusds.openid.connect.sdk.validators.IDTokenValidator;
 import com.nimbusds.openid.connect.sdk.validators.LogoutTokenValidator;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.regions.api.Time;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A provider as it describes itself (OpenID Connect Discovery 1.0), with what checks its tokens.
@@ -48,10 +52,10 @@ final class Provider {
   /**
    * @throws IOException with a sentence for people: what is wrong, and where
    */
-  static Provider discover(OidcSettings settings, Outgoing outgoing) throws IOException {
+  static Provider discover(OidcSettings settings, ProviderHttp http) throws IOException {
     String place = settings.issuer().replaceFirst("/$", "") + DOCUMENT;
     try {
-      String document = outgoing.read(new HTTPRequest(HTTPRequest.Method.GET, URI.create(place)));
+      String document = http.read(new HTTPRequest(HTTPRequest.Method.GET, URI.create(place)));
       OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(document);
       if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
         throw new IOException(
@@ -60,7 +64,7 @@ final class Provider {
                 + ", and FAILOVER_OIDC_ISSUER says "
                 + settings.issuer());
       }
-      return of(metadata, settings, outgoing);
+      return of(metadata, settings, http);
     } catch (ParseException nonsense) {
       throw new IOException(place + " is no description of a provider", nonsense);
     } catch (IOException away) {
@@ -69,13 +73,13 @@ final class Provider {
   }
 
   private static Provider of(
-      OIDCProviderMetadata metadata, OidcSettings settings, Outgoing outgoing)
+      OIDCProviderMetadata metadata, OidcSettings settings, ProviderHttp http)
       throws IOException, ParseException {
     if (metadata.getAuthorizationEndpointURI() == null || metadata.getTokenEndpointURI() == null) {
       throw new ParseException("no endpoints");
     }
     var source =
-        JWKSourceBuilder.create(metadata.getJWKSetURI().toURL(), outgoing.retriever())
+        JWKSourceBuilder.create(metadata.getJWKSetURI().toURL(), http.retriever())
             .rateLimited(true)
             .build();
     var keys = new JWSVerificationKeySelector<SecurityContext>(algorithms(metadata), source);
@@ -85,7 +89,7 @@ final class Provider {
   private static Set<JWSAlgorithm> algorithms(OIDCProviderMetadata metadata) throws IOException {
     var named =
         Objects.requireNonNullElse(
-            metadata.getIDTokenJWSAlgs(), java.util.List.<JWSAlgorithm>of(JWSAlgorithm.RS256));
+            metadata.getIDTokenJWSAlgs(), List.<JWSAlgorithm>of(JWSAlgorithm.RS256));
     Set<JWSAlgorithm> both = new LinkedHashSet<>(named);
     both.retainAll(ALLOWED);
     if (both.isEmpty()) {
@@ -109,5 +113,75 @@ final class Provider {
   /** Where people sign out there; empty where they cannot. */
   Optional<URI> endSession() {
     return Optional.ofNullable(metadata.getEndSessionEndpointURI());
+  }
+
+  /**
+   * Asks the provider to describe itself when somebody needs it, and again every hour. While it
+   * does not answer an old description goes on for as long; without one nobody waits for it more
+   * often than every five seconds.
+   */
+  static final class Source {
+    private static final Duration FRESH = Duration.ofHours(1);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** Reads the description. */
+    @FunctionalInterface
+    interface Discovery {
+      Provider discover() throws IOException;
+    }
+
+    private record Known(Provider provider, long askAgainNanos) {}
+
+    private record Failed(IOException reason, long askAgainNanos) {}
+
+    private final Discovery discovery;
+    private final Time time;
+    private volatile @Nullable Known known;
+    private @Nullable Failed failed;
+
+    Source(Discovery discovery, Time time) {
+      this.discovery = discovery;
+      this.time = time;
+    }
+
+    /**
+     * @throws IOException with a sentence for people
+     */
+    Provider get() throws IOException {
+      Known found = known;
+      return found != null && isBefore(found.askAgainNanos()) ? found.provider() : asked();
+    }
+
+    private synchronized Provider asked() throws IOException {
+      Known found = known;
+      if (found != null && isBefore(found.askAgainNanos())) {
+        return found.provider();
+      }
+      Failed before = failed;
+      if (before != null && isBefore(before.askAgainNanos())) {
+        throw new IOException(before.reason().getMessage(), before.reason());
+      }
+      try {
+        Provider provider = discovery.discover();
+        known = new Known(provider, in(FRESH));
+        failed = null;
+        return provider;
+      } catch (IOException away) {
+        if (found == null) {
+          failed = new Failed(away, in(PATIENCE));
+          throw away;
+        }
+        known = new Known(found.provider(), in(PATIENCE));
+        return found.provider();
+      }
+    }
+
+    private boolean isBefore(long nanos) {
+      return time.nanoTime() - nanos < 0;
+    }
+
+    private long in(Duration duration) {
+      return time.nanoTime() + duration.toNanos();
+    }
   }
 }

@@ -8,6 +8,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.failoverdashboard.access.api.People;
+import org.failoverdashboard.web.page.Subjects.Subject;
 
 /** The addresses of the pages about people, keys and oneself. */
 @WebServlet(urlPatterns = {"/access/*", "/account"})

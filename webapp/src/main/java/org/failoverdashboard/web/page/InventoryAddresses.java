@@ -9,6 +9,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.failoverdashboard.web.page.Subjects.Subject;
 import org.jspecify.annotations.Nullable;
 
 /** The addresses of the inventory's pages, and the forms that are sent to them. */

@@ -20,7 +20,7 @@ import org.failoverdashboard.regions.api.NodeForm;
 import org.failoverdashboard.regions.api.PolicyField;
 import org.failoverdashboard.regions.api.PolicyForm;
 import org.failoverdashboard.regions.api.Stored;
-import org.failoverdashboard.web.act.LosingNothing;
+import org.failoverdashboard.web.act.LoseNothingResource;
 import org.jspecify.annotations.Nullable;
 
 /** The forms of a cluster: its policy and tags, its pause, its end; and that of a new one. */
@@ -33,7 +33,7 @@ public class InventoryClusterPage {
   @Inject private InventoryEditor editor;
   @Inject private InventoryPage inventory;
   @Inject private Form form;
-  @Inject private LosingNothing losingNothing;
+  @Inject private LoseNothingResource loseNothing;
   private String name = "";
   private List<NodeForm> nodes = List.of();
   private boolean paused;
@@ -121,7 +121,7 @@ public class InventoryClusterPage {
   /** Stays too, says what was changed, and shows the policy as it is now. */
   public void waitNoMore() {
     form.tried(() -> {
-      List<String> changes = losingNothing.withdraw(name).changes();
+      List<String> changes = loseNothing.withdraw(name).changes();
       String said =
           changes.isEmpty() ? "There was nothing to give back." : String.join(" ", changes);
       FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(said));
@@ -131,7 +131,7 @@ public class InventoryClusterPage {
 
   private void introduce() {
     try {
-      losingNothing.introduce(name);
+      loseNothing.introduce(name);
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
       throw new InventoryConflictException("", "The program ends: try again when it is back.");
@@ -161,7 +161,7 @@ public class InventoryClusterPage {
                     null,
                     null,
                     tags(),
-                    List.of(form.read(NodeForm.class, NodePage.FIELDS)))),
+                    List.of(form.read(NodeForm.class, InventoryNodePage.FIELDS)))),
         check,
         wanted == null ? "/inventory" : "/inventory/clusters/" + wanted);
   }

@@ -17,6 +17,7 @@ import org.failoverdashboard.regions.api.RegionForm;
 import org.failoverdashboard.regions.api.Stored;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
+import org.failoverdashboard.web.page.Subjects.Subject;
 
 /** What is declared, and edits of it in the name of whoever is signed in. */
 @Named

@@ -8,6 +8,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Set;
+import org.failoverdashboard.web.page.Subjects.Subject;
 
 /**
  * Gives everything that has a page an address that says what it is: {@code /clusters/orders}. What

@@ -23,10 +23,10 @@ import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.failoverdashboard.web.ldap.LdapPeople;
 import org.failoverdashboard.web.oidc.Oidc;
-import org.failoverdashboard.web.oidc.RefusalTelling;
-import org.failoverdashboard.web.oidc.SigningOut;
+import org.failoverdashboard.web.oidc.ProviderRefusals;
+import org.failoverdashboard.web.oidc.ProviderSignOut;
 import org.failoverdashboard.web.security.Answer;
-import org.failoverdashboard.web.security.OwnPath;
+import org.failoverdashboard.web.security.Pages;
 import org.failoverdashboard.web.security.SessionEnd;
 import org.failoverdashboard.web.security.SignIn;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +40,8 @@ public class SignInPage {
 
   @Inject private SignIn signIn;
   @Inject private Oidc oidc;
-  @Inject private SigningOut signingOut;
-  @Inject private RefusalTelling refusals;
+  @Inject private ProviderSignOut signOut;
+  @Inject private ProviderRefusals refusals;
   @Inject private LdapPeople directory;
   @Inject private Holders holders;
   private String user = "";
@@ -100,12 +100,12 @@ public class SignInPage {
   public @Nullable String leave() throws IOException {
     FacesContext faces = FacesContext.getCurrentInstance();
     ExternalContext context = faces.getExternalContext();
-    Optional<URI> there = signingOut.there(request(context));
+    Optional<URI> there = signOut.there(request(context));
     signIn.leave(request(context), response(context));
     if (there.isEmpty()) {
       return SIGN_IN;
     }
-    signingOut.goThere(there.get(), request(context), response(context));
+    signOut.goThere(there.get(), request(context), response(context));
     faces.responseComplete();
     return null;
   }
@@ -181,7 +181,7 @@ public class SignInPage {
   }
 
   public void setNext(@Nullable String next) {
-    this.next = OwnPath.or(next, "");
+    this.next = Pages.ownPathOr(next, "");
   }
 
   public String getUser() {

@@ -10,17 +10,21 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecisions;
+import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.regions.api.Inventory;
 import org.failoverdashboard.regions.api.PolicyChanges;
 import org.failoverdashboard.regions.api.PolicyForm;
 import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.web.act.DecisionItem;
 import org.jspecify.annotations.Nullable;
 
 /** Recorded history under another policy. */
@@ -74,5 +78,65 @@ public class RedecideResource {
     Redecision redecision =
         redecisions.redecide(name, span.from(), span.to(), then -> PolicyChanges.on(then, policy));
     return RedecisionItem.of(name, redecision);
+  }
+
+  /**
+   * What would have been decided under another policy; each value is told at {@link Redecision}.
+   *
+   * @param differs true when at least one step does
+   */
+  record RedecisionItem(
+      String cluster,
+      Instant from,
+      Instant to,
+      int considered,
+      int beyond,
+      int unreadable,
+      boolean complete,
+      boolean differs,
+      List<Step> steps) {
+
+    /** What the observations of a moment mean. */
+    record Seen(Diagnosis.Kind kind, String evidence) {
+      static Seen of(Diagnosis diagnosis) {
+        return new Seen(diagnosis.kind(), diagnosis.evidence());
+      }
+    }
+
+    /** A moment, decided about twice. */
+    record Step(
+        Instant at,
+        String observer,
+        String recordedRule,
+        Seen seen,
+        DecisionItem decided,
+        Seen otherwiseSeen,
+        DecisionItem otherwise,
+        boolean differs) {
+      static Step of(Redecision.Step step) {
+        return new Step(
+            step.at(),
+            step.observer(),
+            step.recordedRule(),
+            Seen.of(step.seen()),
+            DecisionItem.of(step.decided()),
+            Seen.of(step.otherwiseSeen()),
+            DecisionItem.of(step.otherwise()),
+            step.differs());
+      }
+    }
+
+    static RedecisionItem of(String cluster, Redecision redecision) {
+      return new RedecisionItem(
+          cluster,
+          redecision.from(),
+          redecision.to(),
+          redecision.considered(),
+          redecision.beyond(),
+          redecision.unreadable(),
+          redecision.complete(),
+          redecision.steps().stream().anyMatch(Redecision.Step::differs),
+          redecision.steps().stream().map(Step::of).toList());
+    }
   }
 }

@@ -41,7 +41,6 @@ record Span(Instant from, Instant to) {
     if (value == null) {
       throw new InvalidInputException(field, "is required: a time such as 2026-11-24T12:00:00Z");
     }
-    return Moments.parse(value)
-        .orElseThrow(() -> new InvalidInputException(field, Moments.wrong(value)));
+    return Moments.read(field, value);
   }
 }

@@ -35,7 +35,7 @@ public record Problem(
     return new Problem(type, title, status, detail, path, errors);
   }
 
-  /** The same, naming the fields that are wrong. */
+  /** This problem, naming the fields that are wrong. */
   public Problem with(List<Violation> wrong) {
     return new Problem(type, title, status, detail, instance, wrong);
   }

@@ -6,7 +6,6 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 
 /** Answers with a problem where REST does not: before it, and in servlets. */
 @ApplicationScoped
@@ -16,25 +15,24 @@ public class ProblemWriter {
   /** Ends the response to what a page sent: browsers get a page, anybody else the document. */
   public void tell(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    if (!ProblemPage.isWanted(request)) {
+    // Browsers ask for HTML where they show the answer, and for nothing special in scripts.
+    String accept = request.getHeader("Accept");
+    if (accept != null && accept.contains("text/html")) {
+      PlainPage.problem(problem, request, response);
+    } else {
       write(problem, request, response);
-      return;
     }
-    byte[] page = ProblemPage.of(problem, request).getBytes(StandardCharsets.UTF_8);
-    end(problem, ProblemPage.MEDIA_TYPE, page, response);
   }
 
   /** Ends the response with the problem as a document. */
   public void write(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     byte[] body = json.writeValueAsBytes(problem.at(request.getRequestURI()));
-    end(problem, Problem.MEDIA_TYPE, body, response);
+    response.setStatus(problem.status());
+    end(Problem.MEDIA_TYPE, body, response);
   }
 
-  private static void end(
-      Problem problem, String mediaType, byte[] body, HttpServletResponse response)
-      throws IOException {
-    response.setStatus(problem.status());
+  static void end(String mediaType, byte[] body, HttpServletResponse response) throws IOException {
     response.setContentType(mediaType);
     response.setHeader("Cache-Control", "no-store");
     response.setContentLength(body.length);

@@ -2,8 +2,13 @@ package org.failoverdashboard.web.problem;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import jakarta.ws.rs.WebApplicationException;
+import java.sql.SQLException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
@@ -21,6 +26,12 @@ public final class Problems {
   private static final int AWAY = 503;
   private static final int DEEPEST = 20;
 
+  /**
+   * Connection exceptions, insufficient resources, operator intervention, system errors: PostgreSQL
+   * manual, appendix A, "PostgreSQL Error Codes".
+   */
+  private static final Set<String> AWAY_CLASSES = Set.of("08", "53", "57", "58");
+
   private Problems() {}
 
   /**
@@ -31,7 +42,7 @@ public final class Problems {
     return switch (failure) {
       case InvalidInputException invalid -> Optional.of(invalid(invalid.violations()));
       case JsonProcessingException unreadable ->
-          Optional.of(invalid(List.of(Unreadable.explain(unreadable))));
+          Optional.of(invalid(List.of(ParseErrors.explain(unreadable))));
       case InventoryConflictException conflict -> Optional.of(conflict(conflict.violation()));
       case NotInInventoryException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
@@ -48,9 +59,9 @@ public final class Problems {
           Optional.of(Problem.of("missing-secret", 409, "A secret is missing", message));
       case ControlDatabaseException _ -> Optional.of(unavailable(message));
       case HistoryUnavailableException _ -> Optional.of(unavailable(message));
-      case WebApplicationException web -> ofCause(web).or(() -> Optional.of(HttpProblems.of(web)));
+      case WebApplicationException web -> ofCause(web).or(() -> Optional.of(refusedByRest(web)));
       default ->
-          DatabaseFailures.isUnavailable(failure)
+          isDatabaseAway(failure)
               ? Optional.of(unavailable("The control database does not answer now."))
               : Optional.empty();
     };
@@ -106,5 +117,58 @@ public final class Problems {
   private static Problem unavailable(String detail) {
     return Problem.of(
         "control-database-unavailable", AWAY, "The control database is not available", detail);
+  }
+
+  /** What REST itself refuses: addresses, methods, media types, sizes. */
+  private static Problem refusedByRest(WebApplicationException failure) {
+    int status = failure.getResponse().getStatus();
+    String title = failure.getResponse().getStatusInfo().getReasonPhrase();
+    String kind = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
+    return Problem.of(kind, status, title, advice(status).orElse(message(failure)));
+  }
+
+  private static Optional<String> advice(int status) {
+    return switch (status) {
+      case 405 ->
+          Optional.of("This address does not take this method; the header Allow names those.");
+      case 406 ->
+          Optional.of("It cannot be answered in a media type that the header Accept names.");
+      case 415 ->
+          Optional.of(
+              "The body is of a media type that is not read here. Send the header Content-Type:"
+                  + " application/json; for an inventory application/yaml, or text/csv for a list"
+                  + " of servers.");
+      default -> Optional.empty();
+    };
+  }
+
+  /** What the resource wrote for people; frameworks write {@code HTTP 404 Not Found}, or codes. */
+  private static String message(WebApplicationException failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean forPeople = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");
+    return forPeople
+        ? message
+        : "There is nothing to be had at this address in this way; /openapi/ui shows what there"
+            + " is.";
+  }
+
+  /** Tells a control database that cannot be asked from a question that was wrong. */
+  public static boolean isDatabaseAway(Throwable failure) {
+    @Nullable Throwable cause = failure;
+    for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
+      if (cause instanceof SQLException sql) {
+        return isDatabaseAway(sql);
+      }
+      cause = cause.getCause();
+    }
+    return false;
+  }
+
+  private static boolean isDatabaseAway(SQLException failure) {
+    String state = failure.getSQLState();
+    return failure instanceof SQLTransientException
+        || failure instanceof SQLRecoverableException
+        || state == null
+        || state.length() >= 2 && AWAY_CLASSES.contains(state.substring(0, 2));
   }
 }

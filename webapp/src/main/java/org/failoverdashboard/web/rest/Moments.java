@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import org.failoverdashboard.regions.api.InvalidInputException;
 
 /** Moments as people and programs write them in addresses. */
 public final class Moments {
@@ -19,6 +20,13 @@ public final class Moments {
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * @throws InvalidInputException naming that field, when the text is no moment
+   */
+  public static Instant read(String field, String text) {
+    return parse(text).orElseThrow(() -> new InvalidInputException(field, wrong(text)));
   }
 
   /** What is wrong with a text that is none. */

@@ -47,8 +47,8 @@ public class RangeQuery {
    * @throws InvalidInputException when a value is none, or the range ends before it begins
    */
   Range read(Instant now) {
-    Instant end = to == null ? now : at("to", to);
-    Instant begin = from == null ? end.minus(DEFAULT) : at("from", from);
+    Instant end = to == null ? now : Moments.read("to", to);
+    Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
           "from", "must be before `to`; the range from " + begin + " to " + end + " holds nothing");
@@ -71,10 +71,5 @@ public class RangeQuery {
     }
     throw new InvalidInputException(
         "points", "must be a whole number from 1 to " + Charts.MAX_POINTS + ", was " + points);
-  }
-
-  private static Instant at(String field, String value) {
-    return Moments.parse(value)
-        .orElseThrow(() -> new InvalidInputException(field, Moments.wrong(value)));
   }
 }

@@ -56,9 +56,9 @@ public class ReliabilityResource {
           @QueryParam("objective")
           @Nullable String objective) {
     Instant now = time.now();
-    Instant asked = to == null ? now : at("to", to);
+    Instant asked = to == null ? now : Moments.read("to", to);
     Instant end = asked.isAfter(now) ? now : asked;
-    Instant begin = from == null ? end.minus(DEFAULT) : at("from", from);
+    Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
           "from", "must be before `to` and before now; the range holds nothing");
@@ -69,11 +69,6 @@ public class ReliabilityResource {
     }
     Visible visible = caller.visible();
     return reliabilities.between(begin, end, objective(objective)).of(visible::sees);
-  }
-
-  private static Instant at(String field, String value) {
-    return Moments.parse(value)
-        .orElseThrow(() -> new InvalidInputException(field, Moments.wrong(value)));
   }
 
   private static @Nullable Double objective(@Nullable String value) {

@@ -9,6 +9,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -16,6 +17,8 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.problem.Problems;
+import org.failoverdashboard.web.security.AccessEvents.Rejection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out for every request who sent it. What is open to everybody stands in {@code web.xml};
@@ -54,13 +57,13 @@ public class Access implements HttpAuthenticationMechanism {
 
   @Inject private ProblemWriter problems;
   @Inject private SignIn signIn;
-  @Inject private Rejections rejections;
+  @Inject private AccessEvents events;
 
   @Override
   public AuthenticationStatus validateRequest(
       HttpServletRequest request, HttpServletResponse response, HttpMessageContext context) {
     if (SameOrigin.foreign(request, SessionCookies.any(request))) {
-      rejections.tell(foreign(request));
+      events.rejected(foreign(request));
       return refuse(FOREIGN, request, response);
     }
     if (!context.isProtected()) {
@@ -68,7 +71,7 @@ public class Access implements HttpAuthenticationMechanism {
     }
     return switch (signIn.identify(request, response)) {
       case Answer.Known(Identity who) ->
-          context.notifyContainerAboutLogin(Identified.as(who, request), Set.of(SIGNED_IN));
+          context.notifyContainerAboutLogin(RequestIdentity.as(who, request), Set.of(SIGNED_IN));
       case Answer.Wait wait -> {
         response.setHeader("Retry-After", Long.toString(wait.seconds()));
         yield refuse(
@@ -137,6 +140,47 @@ public class Access implements HttpAuthenticationMechanism {
       return AuthenticationStatus.SEND_FAILURE;
     } catch (IOException gone) {
       throw new UncheckedIOException(gone);
+    }
+  }
+
+  /**
+   * Tells whether a page of another site made the browser send a request that changes something or
+   * opens a WebSocket. Browsers say so themselves: {@code Sec-Fetch-Site} (W3C Fetch Metadata), or
+   * {@code Origin} against {@code Host} where that is missing.
+   */
+  static final class SameOrigin {
+    private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
+    private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
+
+    private SameOrigin() {}
+
+    /**
+     * @param tokenFromCookie the browser added the identity by itself
+     */
+    static boolean foreign(HttpServletRequest request, boolean tokenFromCookie) {
+      boolean webSocket = "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
+      if (READING.contains(request.getMethod()) && !webSocket) {
+        return false;
+      }
+      String site = request.getHeader("Sec-Fetch-Site");
+      if (site != null) {
+        return !OWN_SITES.contains(site);
+      }
+      String origin = request.getHeader("Origin");
+      if (origin != null) {
+        return !matches(origin, request.getHeader("Host"));
+      }
+      // No browser of today ends here; a script with a cookie says with this header that it is one.
+      return tokenFromCookie && request.getHeader("X-Requested-With") == null;
+    }
+
+    private static boolean matches(String origin, @Nullable String host) {
+      try {
+        String authority = URI.create(origin).getRawAuthority();
+        return authority != null && authority.equalsIgnoreCase(host);
+      } catch (IllegalArgumentException nonsense) {
+        return false;
+      }
     }
   }
 }

@@ -2,6 +2,8 @@ package org.failoverdashboard.web.security;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Tells what people look at from what programs ask for. */
 public enum Pages {
@@ -46,6 +48,9 @@ public enum Pages {
           "/audit",
           "/errors");
 
+  /** A path on this very server: no backslash that browsers read as a slash. */
+  private static final Pattern OWN = Pattern.compile("/(?![/\\\\])[^\\\\\\p{Cntrl}]*");
+
   private final String policy;
 
   Pages(String policy) {
@@ -79,5 +84,14 @@ public enum Pages {
   private static boolean isPerson(HttpServletRequest request) {
     String accept = request.getHeader("Accept");
     return accept != null && accept.contains("text/html");
+  }
+
+  /**
+   * Where somebody may be sent after signing in: never to another host.
+   *
+   * @param wanted as it came; null where nothing did
+   */
+  public static String ownPathOr(@Nullable String wanted, String otherwise) {
+    return wanted != null && OWN.matcher(wanted).matches() ? wanted : otherwise;
   }
 }

@@ -17,6 +17,7 @@ import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.failoverdashboard.web.ldap.LdapPeople;
+import org.failoverdashboard.web.security.AccessEvents.Rejection;
 
 /** Finds out who sends a request, and lets people in and out. */
 @ApplicationScoped
@@ -28,9 +29,7 @@ public class SignIn {
 
   private Identities identities;
   private Attempts attempts;
-  private WrongPasswords wrongPasswords;
-  private SignIns signIns;
-  private Rejections rejections;
+  private AccessEvents events;
   private SharedRate rate;
   private BrowserSessions sessions;
   private LdapPeople directory;
@@ -44,9 +43,7 @@ public class SignIn {
   public SignIn(
       Identities identities,
       SharedCounts counts,
-      WrongPasswords wrongPasswords,
-      SignIns signIns,
-      Rejections rejections,
+      AccessEvents events,
       BrowserSessions sessions,
       LdapPeople directory,
       @ConfigProperty(name = "failover.limits.requests-per-second", defaultValue = "1000")
@@ -55,9 +52,7 @@ public class SignIn {
       Time time) {
     this.identities = identities;
     this.attempts = new Attempts(counts, time);
-    this.wrongPasswords = wrongPasswords;
-    this.signIns = signIns;
-    this.rejections = rejections;
+    this.events = events;
     this.rate = new SharedRate(perSecond, counts, time);
     this.sessions = sessions;
     this.directory = directory;
@@ -147,7 +142,7 @@ public class SignIn {
 
   private void refused(String what, HttpServletRequest request) {
     String address = request.getRemoteAddr();
-    rejections.tell(
+    events.rejected(
         new Rejection(
             Rejection.Kind.INVALID_TOKEN,
             Rejection.NOBODY,
@@ -174,11 +169,11 @@ public class SignIn {
             });
     if (answer instanceof Answer.Known(Identity screen) && screen.isScreen()) {
       SessionCookies.SCREEN.write(request, response, password, COOKIE_LIFE);
-      signIns.tell(screen, request.getRemoteAddr());
+      events.signedIn(screen, request.getRemoteAddr());
     } else if (answer instanceof Answer.Known(Identity person)) {
       begin(person, request, response);
       identities.signedIn(person.name());
-      signIns.tell(person, request.getRemoteAddr());
+      events.signedIn(person, request.getRemoteAddr());
     }
     return answer;
   }
@@ -237,11 +232,11 @@ public class SignIn {
     return switch (answer) {
       case Answer.Known(Identity who) -> identities.expired(who) ? new Answer.Expired() : answer;
       case Answer.Unknown _ -> {
-        wrongPasswords.tell(user, address);
+        events.wrongPassword(user, address);
         yield answer;
       }
       case Answer.Wait _ -> {
-        wrongPasswords.tellOfOneTooMany(user, address);
+        events.lockedOut(user, address);
         yield answer;
       }
       case Answer.Expired _ -> answer;

@@ -7,9 +7,13 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import java.security.Key;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.access.api.Grant;
+import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.access.api.TokenKey;
@@ -65,7 +69,7 @@ final class Tokens {
    *
    * @param key by which it was signed
    */
-  private record Genuine(SignedIn who, String key, Instant issued, Instant ends) {}
+  private record Genuine(Payload who, String key, Instant issued, Instant ends) {}
 
   private final TokenKeys keys;
   private final Ids ids;
@@ -91,7 +95,7 @@ final class Tokens {
    *
    * @param groups told to others as far as there is room
    */
-  String issue(SignedIn who, Groups groups) {
+  String issue(Payload who, Groups groups) {
     Session session = who.session();
     Instant now = time.now();
     Instant end = now.plus(TokenKeys.TOKEN_LIFE);
@@ -129,22 +133,22 @@ final class Tokens {
   }
 
   /** Whose session the token names; empty when it is forged, broken or no longer good. */
-  Optional<SignedIn> verify(String token) {
+  Optional<Payload> verify(String token) {
     return verified(token, TokenKeys.CLOCK_SKEW);
   }
 
   /**
-   * The same of a token that has ended while its session goes on, and that only counts together
-   * with what renews it.
+   * Whose session a token names that may have ended while the session goes on; it counts only
+   * together with what renews it.
    */
-  Optional<SignedIn> verifyEnded(String token) {
+  Optional<Payload> verifyEnded(String token) {
     return verified(token, Sessions.LIFE);
   }
 
   /**
    * @param late how long after its end it is taken
    */
-  private Optional<SignedIn> verified(String token, Duration late) {
+  private Optional<Payload> verified(String token, Duration late) {
     return genuine(token, late).filter(said -> counts(said, late)).map(Genuine::who);
   }
 
@@ -209,7 +213,7 @@ final class Tokens {
         new Session(UUID.fromString(id), claims.getSubject(), stamp, Instant.ofEpochMilli(ends));
     Instant issued = instant(claims.getIssuedAt());
     Instant end = instant(claims.getExpirationTime());
-    return Optional.of(new Genuine(new SignedIn(session, renewal), key, issued, end));
+    return Optional.of(new Genuine(new Payload(session, renewal), key, issued, end));
   }
 
   private static Instant instant(NumericDate date) {
@@ -218,5 +222,60 @@ final class Tokens {
 
   private static NumericDate date(Instant at) {
     return NumericDate.fromMilliseconds(at.toEpochMilli());
+  }
+
+  /**
+   * What an access token says.
+   *
+   * @param renewal hash of the refresh token that renews it: whoever shows both had them together
+   */
+  record Payload(Session session, String renewal) {}
+
+  /**
+   * What a token tells other programs of somebody's roles, in the order in which they count: first
+   * those for everywhere.
+   *
+   * @param names such as {@code viewer} and {@code operator:orders}
+   */
+  record Groups(List<String> names) {
+    /** Quotes and a comma. */
+    private static final int AROUND = 3;
+
+    Groups {
+      names = List.copyOf(names);
+    }
+
+    /**
+     * None of somebody who has to change the password first: here that one may do nothing either.
+     */
+    static Groups of(Identity who) {
+      if (who.mustChangePassword()) {
+        return new Groups(List.of());
+      }
+      return new Groups(
+          who.grants().stream()
+              .sorted(Comparator.comparing((Grant grant) -> grant.cluster() != null))
+              .map(Grant::format)
+              .distinct()
+              .toList());
+    }
+
+    /**
+     * As many as there is room for: fewer rights elsewhere, never more.
+     *
+     * @param bytes of room in JSON
+     */
+    Groups within(int bytes) {
+      List<String> fitting = new ArrayList<>();
+      int left = bytes;
+      for (String name : names) {
+        left -= name.getBytes(UTF_8).length + AROUND;
+        if (left < 0) {
+          break;
+        }
+        fitting.add(name);
+      }
+      return new Groups(fitting);
+    }
   }
 }

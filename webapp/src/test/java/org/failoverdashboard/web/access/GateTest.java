@@ -1,15 +1,16 @@
 package org.failoverdashboard.web.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.web.access.Permission.ALLOWED;
-import static org.failoverdashboard.web.access.Permission.DENIED;
-import static org.failoverdashboard.web.access.Permission.HIDDEN;
+import static org.failoverdashboard.web.access.Gate.Permission.ALLOWED;
+import static org.failoverdashboard.web.access.Gate.Permission.DENIED;
+import static org.failoverdashboard.web.access.Gate.Permission.HIDDEN;
 
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.web.access.Gate.Permission;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

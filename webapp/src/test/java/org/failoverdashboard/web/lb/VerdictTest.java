@@ -11,6 +11,7 @@ import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.NodeState;
 import org.failoverdashboard.monitoring.api.NodeView;
 import org.failoverdashboard.web.Clusters;
+import org.failoverdashboard.web.lb.Verdict.Question;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -35,6 +35,7 @@ import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
+import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,13 +52,13 @@ final class CodeExchangeTest {
 
   private final FakeProvider fake = provider();
   private final Journey journey = Journey.begin("/", Instant.EPOCH);
-  private final Outgoing outgoing = outgoing();
+  private final ProviderHttp http = http();
   private final List<String> lost = new ArrayList<>();
   private Provider provider;
 
   @BeforeEach
   void discover() throws Exception {
-    provider = Provider.discover(fake.settings(), outgoing);
+    provider = Provider.discover(fake.settings(), http);
   }
 
   @AfterEach
@@ -136,12 +137,12 @@ final class CodeExchangeTest {
   @Test
   void aDescriptionThatIsNotTheIssuersIsToldWithItsPlace() {
     fake.issuer = "https://elsewhere.example.com";
-    assertThatThrownBy(() -> Provider.discover(fake.settings(), outgoing))
+    assertThatThrownBy(() -> Provider.discover(fake.settings(), http))
         .hasMessageContaining(fake.place() + "/.well-known/openid-configuration cannot be read")
         .hasMessageContaining("its issuer is https://elsewhere.example.com");
 
     fake.status = 404;
-    assertThatThrownBy(() -> Provider.discover(fake.settings(), outgoing))
+    assertThatThrownBy(() -> Provider.discover(fake.settings(), http))
         .hasMessageContaining("status 404");
   }
 
@@ -202,7 +203,7 @@ final class CodeExchangeTest {
       fake.userInfo = JSON.writeValueAsString(more);
 
       var proved =
-          new CodeExchange(settings, outgoing)
+          new CodeExchange(settings, http)
               .exchange(provider, new AuthorizationCode("c"), journey, BACK);
 
       assertThat(new Claims(settings).vouched(proved).name()).startsWith("jane");
@@ -334,7 +335,7 @@ final class CodeExchangeTest {
           }
         };
     return catchThrowableOfType(
-            RefusedException.class, () -> Reception.vouched(ready(), proved, known))
+            RefusedException.class, () -> CallbackServlet.vouched(ready(), proved, known))
         .refusal();
   }
 
@@ -365,14 +366,14 @@ final class CodeExchangeTest {
   }
 
   private String signingOut(String token) throws Exception {
-    return SigningOut.there(ready(), token, BACK).orElseThrow().toString();
+    return ProviderSignOut.there(ready(), token, BACK).orElseThrow().toString();
   }
 
   private Oidc.Ready ready() {
     return new Oidc.Ready(
         fake.settings(),
-        new ProviderSource(() -> provider, new SystemTime()),
-        new CodeExchange(fake.settings(), outgoing),
+        new Provider.Source(() -> provider, new SystemTime()),
+        new CodeExchange(fake.settings(), http),
         new Claims(fake.settings()));
   }
 
@@ -392,7 +393,7 @@ final class CodeExchangeTest {
   }
 
   private CodeExchange.Proved exchange() throws RefusedException {
-    return new CodeExchange(fake.settings(), outgoing)
+    return new CodeExchange(fake.settings(), http)
         .exchange(provider, new AuthorizationCode("c"), journey, BACK);
   }
 
@@ -409,9 +410,9 @@ final class CodeExchangeTest {
     }
   }
 
-  private static Outgoing outgoing() {
+  private static ProviderHttp http() {
     try {
-      return Outgoing.trusting(Optional.empty());
+      return ProviderHttp.trusting(Optional.empty());
     } catch (IOException failed) {
       throw new AssertionError(failed);
     }

@@ -43,7 +43,7 @@ class WordsTest {
     Point dead = point(2, 0, null);
     Point after = point(3, 1, new Band(0, 0, 0, 0));
 
-    LagDrawing drawing = drawing(known, greatest, dead, after);
+    LagSvg drawing = drawing(known, greatest, dead, after);
 
     assertThat(drawing.getGreatest()).isEqualTo(4.0);
     assertThat(drawing.getLine()).isEqualTo("M0.0 30.0L72.0 1.0M216.0 59.0");
@@ -134,7 +134,7 @@ class WordsTest {
         null);
   }
 
-  private static LagDrawing drawing(Point... points) {
+  private static LagSvg drawing(Point... points) {
     Chart chart =
         new Chart(
             new NodeId(new UUID(0, 1)),
@@ -144,7 +144,7 @@ class WordsTest {
             AT.plus(Duration.ofSeconds(10)),
             1_000,
             List.of(points));
-    return new LagDrawing(new NodeLag("orders-us", "us-east-1", chart));
+    return new LagSvg(new NodeLag("orders-us", "us-east-1", chart));
   }
 
   private static Point point(int second, double availability, @Nullable Band lagMs) {

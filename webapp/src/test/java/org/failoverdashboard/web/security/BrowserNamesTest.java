@@ -2,6 +2,7 @@ package org.failoverdashboard.web.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.failoverdashboard.web.security.BrowserSessions.BrowserNames;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

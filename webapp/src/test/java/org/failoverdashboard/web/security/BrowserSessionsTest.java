@@ -62,7 +62,7 @@ class BrowserSessionsTest {
     Identity jane = asks(browser).orElseThrow();
 
     HttpServletRequest request = browser.request();
-    Identified.as(jane, request);
+    RequestIdentity.as(jane, request);
     sessions.end(request, browser.response());
 
     assertThat(browser.cookie(SessionCookies.ACCESS)).isEmpty();

@@ -6,6 +6,7 @@ import java.util.List;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Role;
+import org.failoverdashboard.web.security.Tokens.Groups;
 import org.junit.jupiter.api.Test;
 
 class GroupsTest {

@@ -48,7 +48,7 @@ class OpenWebSocketsTest {
   }
 
   private Session session(String id) {
-    var principal = Identified.as(VIEWER, new Exchange().request());
+    var principal = RequestIdentity.as(VIEWER, new Exchange().request());
     return (Session)
         Proxy.newProxyInstance(
             OpenWebSocketsTest.class.getClassLoader(),

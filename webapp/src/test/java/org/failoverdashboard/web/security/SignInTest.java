@@ -16,6 +16,8 @@ import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.failoverdashboard.web.ldap.LdapPeople;
+import org.failoverdashboard.web.security.AccessEvents.Rejection;
+import org.failoverdashboard.web.security.Tokens.Groups;
 import org.junit.jupiter.api.Test;
 
 class SignInTest {
@@ -35,7 +37,7 @@ class SignInTest {
     Exchange bearer =
         Exchange.bearer(
             new Tokens(keys, UUID::randomUUID, time)
-                .issue(new SignedIn(session, "digest"), Groups.of(OnlyJane.JANE)));
+                .issue(new Tokens.Payload(session, "digest"), Groups.of(OnlyJane.JANE)));
 
     assertThat(answer(bearer)).isEqualTo(new Answer.Known(OnlyJane.JANE.by(session)));
     time.pass(Duration.ofMinutes(11));
@@ -137,30 +139,20 @@ class SignInTest {
   }
 
   private SignIn signIn(OnlyJane here, LdapPeople there, int perSecond) {
-    return new SignIn(
-        here,
-        new CountsOfAll(),
-        new WrongPasswords() {
-          @Override
-          void tell(String user, String address) {}
-        },
-        new SignIns() {
-          @Override
-          public void tell(Identity person, String address) {}
-        },
-        rejections,
-        sessions,
-        there,
-        perSecond,
-        true,
-        time);
+    return new SignIn(here, new CountsOfAll(), rejections, sessions, there, perSecond, true, time);
   }
 
-  private static final class ToldRejections extends Rejections {
+  private static final class ToldRejections extends AccessEvents {
     private final List<Rejection.Kind> told = new ArrayList<>();
 
     @Override
-    void tell(Rejection rejection) {
+    void wrongPassword(String user, String address) {}
+
+    @Override
+    public void signedIn(Identity person, String address) {}
+
+    @Override
+    void rejected(Rejection rejection) {
       told.add(rejection.kind());
     }
   }

@@ -16,6 +16,7 @@ import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.access.api.TokenKey;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.lab.fixture.ManualTime;
+import org.failoverdashboard.web.security.Tokens.Groups;
 import org.jose4j.jws.JsonWebSignature;
 import org.jose4j.jwt.JwtClaims;
 import org.jose4j.jwt.NumericDate;
@@ -35,7 +36,7 @@ class TokensTest {
   private final Tokens tokens = new Tokens(keys, UUID::randomUUID, time);
   private final Session session =
       new Session(new UUID(0, 1), "jane", 7, time.now().plus(Sessions.LIFE));
-  private final SignedIn jane = new SignedIn(session, "digest");
+  private final Tokens.Payload jane = new Tokens.Payload(session, "digest");
   private final String token = tokens.issue(jane, VIEWER);
 
   @Test
@@ -87,7 +88,7 @@ class TokensTest {
     Session longest =
         new Session(new UUID(0, 1), "\u597d".repeat(100) + "~company", 7, session.ends());
 
-    String full = tokens.issue(new SignedIn(longest, "x".repeat(64)), new Groups(many));
+    String full = tokens.issue(new Tokens.Payload(longest, "x".repeat(64)), new Groups(many));
 
     assertThat(COOKIE.formatted(full)).hasSizeBetween(4_000, 4_096);
     assertThat(told(full).getStringListClaimValue("groups"))

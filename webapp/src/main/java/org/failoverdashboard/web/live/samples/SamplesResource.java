@@ -14,7 +14,6 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.regions.api.InvalidInputException;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
@@ -37,15 +36,7 @@ public class SamplesResource {
       @Parameter(description = "Only after this moment: ISO-8601 in UTC") @QueryParam("since")
           @Nullable String since) {
     return recent
-        .since(name, moment(since))
+        .since(name, since == null ? Instant.EPOCH : Moments.read("since", since))
         .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
-  }
-
-  private static Instant moment(@Nullable String since) {
-    if (since == null) {
-      return Instant.EPOCH;
-    }
-    return Moments.parse(since)
-        .orElseThrow(() -> new InvalidInputException("since", Moments.wrong(since)));
   }
 }

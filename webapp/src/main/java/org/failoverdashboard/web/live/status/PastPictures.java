@@ -35,7 +35,7 @@ public class PastPictures {
    * @throws InvalidInputException when it is no moment, or one of which nothing is known
    */
   Picture at(String asOf, Visible visible) {
-    Instant at = moment(asOf);
+    Instant at = Moments.read(FIELD, asOf);
     try {
       return picture(past.fleet(at)).seenBy(visible);
     } catch (BeyondHistoryException beyond) {
@@ -49,17 +49,12 @@ public class PastPictures {
    * @throws InvalidInputException when it is no moment, or one of which nothing is known
    */
   Optional<ClusterStatus> cluster(String name, String asOf) {
-    Instant at = moment(asOf);
+    Instant at = Moments.read(FIELD, asOf);
     try {
       return past.cluster(name, at).map(PastPictures::status);
     } catch (BeyondHistoryException beyond) {
       throw new InvalidInputException(FIELD, beyond.reason());
     }
-  }
-
-  private static Instant moment(String asOf) {
-    return Moments.parse(asOf)
-        .orElseThrow(() -> new InvalidInputException(FIELD, Moments.wrong(asOf)));
   }
 
   private Picture picture(PastFleet fleet) {

@@ -15,9 +15,9 @@ import org.failoverdashboard.regions.api.NodeRights;
 import org.failoverdashboard.regions.api.Stored;
 
 /** The form of a node, new or declared before. */
-@Named
+@Named("nodePage")
 @RequestScoped
-public class NodePage {
+public class InventoryNodePage {
   static final String[] FIELDS = {
     "name",
     "region",

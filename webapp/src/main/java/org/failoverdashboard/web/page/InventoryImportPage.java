@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A whole inventory or a part of one, as YAML or as a spreadsheet's list of servers: first what it
  * would change, then the change.
  */
-@Named
+@Named("importPage")
 @RequestScoped
-public class ImportPage {
+public class InventoryImportPage {
   @Inject private InventoryPage inventory;
   @Inject private InventoryEditor editor;
   @Inject private Channels channels;

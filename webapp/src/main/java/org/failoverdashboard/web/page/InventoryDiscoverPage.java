@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * Leads from a running server to a watched cluster: what the servers need first, what was found
  * from one of them, and the cluster, which nobody fails over yet.
  */
-@Named
+@Named("discoverPage")
 @RequestScoped
-public class DiscoverPage {
+public class InventoryDiscoverPage {
   private static final String[] FIELDS = {
     "name", "host", "port", "database", "user", "password", "password_reference", "region"
   };

@@ -6,18 +6,31 @@ import jakarta.enterprise.event.Startup;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
+import org.failoverdashboard.history.api.events.EventBacklog;
 
-/** How many samples wait for the control database, and how many could not be kept. */
+/** How many events and samples wait for the control database, and how many could not be kept. */
 @ApplicationScoped
-class SamplingMetrics {
-  void register(@Observes Startup started, MetricRegistry registry, SampleBacklog sampling) {
+class BacklogMetrics {
+  void register(
+      @Observes Startup started,
+      MetricRegistry registry,
+      EventBacklog events,
+      SampleBacklog samples) {
+    registry.gauge(
+        described("failover_events_waiting", "Events that wait to be written"),
+        events,
+        now -> now.status().waiting());
+    registry.gauge(
+        described("failover_events_lost", "Events since the start that could not be kept"),
+        events,
+        now -> now.status().lost());
     registry.gauge(
         described("failover_samples_waiting", "Samples that wait to be written"),
-        sampling,
+        samples,
         now -> now.status().waiting());
     registry.gauge(
         described("failover_samples_lost", "Samples since the start that could not be kept"),
-        sampling,
+        samples,
         now -> now.status().lost());
   }
 

@@ -8,8 +8,8 @@ import org.failoverdashboard.access.api.Identity;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers with a request who sent it. */
-public final class Identified {
-  private static final String ATTRIBUTE = Identified.class.getName();
+public final class RequestIdentity {
+  private static final String ATTRIBUTE = RequestIdentity.class.getName();
 
   /** What the container hands on to what outlives the request. */
   private static final class Proved extends CallerPrincipal {
@@ -23,7 +23,7 @@ public final class Identified {
     }
   }
 
-  private Identified() {}
+  private RequestIdentity() {}
 
   /** Gives what the container should call them by. */
   static CallerPrincipal as(Identity who, HttpServletRequest request) {

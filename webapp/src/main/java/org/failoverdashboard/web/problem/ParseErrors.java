@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Says where a JSON or YAML document cannot be read, and why. The parser's own messages quote the
  * document, and what they quote may be a password: they are not passed on.
  */
-final class Unreadable {
-  private Unreadable() {}
+final class ParseErrors {
+  private ParseErrors() {}
 
   static Violation explain(JsonProcessingException failure) {
     String where = line(failure.getLocation());

@@ -30,7 +30,7 @@ import org.failoverdashboard.web.access.Caller;
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
 @ApplicationScoped
-public class LosingNothing {
+public class LoseNothingResource {
   /** What all servers have now. */
   public record Waiting(String synchronousStandbyNames) {}
 

@@ -14,7 +14,7 @@ import org.failoverdashboard.web.company.TrustedSockets;
  * How the provider is asked: with short limits, since a request waits for it; without following
  * redirects.
  */
-final class Outgoing {
+final class ProviderHttp {
   private static final int CONNECT_MS = 3_000;
   private static final int READ_MS = 5_000;
   private static final int MOST_BYTES = 1 << 20;
@@ -22,12 +22,12 @@ final class Outgoing {
 
   private final SSLSocketFactory sockets;
 
-  private Outgoing(SSLSocketFactory sockets) {
+  private ProviderHttp(SSLSocketFactory sockets) {
     this.sockets = sockets;
   }
 
-  static Outgoing trusting(Optional<String> authorities) throws IOException {
-    return new Outgoing(TrustedSockets.of(authorities));
+  static ProviderHttp trusting(Optional<String> authorities) throws IOException {
+    return new ProviderHttp(TrustedSockets.of(authorities));
   }
 
   /** What stands at an address that the provider named, as often as it is needed. */

@@ -10,9 +10,9 @@ import org.failoverdashboard.regions.api.InventoryEditor;
 import org.failoverdashboard.regions.api.RegionForm;
 
 /** The form of a region, new or declared before. */
-@Named
+@Named("regionPage")
 @RequestScoped
-public class RegionPage {
+public class InventoryRegionPage {
   private static final String[] FIELDS = {
     "code", "name", "latitude", "longitude", "failure_domain", "tags"
   };

@@ -13,13 +13,13 @@ import org.failoverdashboard.history.api.incidents.IncidentReport.NodeLag;
 import org.jspecify.annotations.Nullable;
 
 /** The lag of a node over an incident as the paths of an SVG, {@link #WIDTH} by {@link #HEIGHT}. */
-public final class LagDrawing {
+public final class LagSvg {
   static final int WIDTH = 720;
   static final int HEIGHT = 60;
 
   private final NodeLag lag;
 
-  LagDrawing(NodeLag lag) {
+  LagSvg(NodeLag lag) {
     this.lag = lag;
   }
 

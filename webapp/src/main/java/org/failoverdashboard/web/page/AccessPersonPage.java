@@ -13,9 +13,9 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Holders;
 
 /** The form of a person, new or known before. */
-@Named
+@Named("personPage")
 @RequestScoped
-public class PersonPage {
+public class AccessPersonPage {
   private static final String LIST = "/access";
 
   @Inject private People people;

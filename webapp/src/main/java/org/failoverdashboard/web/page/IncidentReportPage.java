@@ -19,9 +19,9 @@ import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
 /** The report of an incident to read and to print, and the forms that add to it. */
-@Named
+@Named("reportPage")
 @RequestScoped
-public class ReportPage {
+public class IncidentReportPage {
   @Inject private IncidentReports reports;
   @Inject private IncidentNotes notes;
   @Inject private Caller caller;
@@ -59,8 +59,8 @@ public class ReportPage {
     return report;
   }
 
-  public List<LagDrawing> getLag() {
-    return report == null ? List.of() : report.lag().stream().map(LagDrawing::new).toList();
+  public List<LagSvg> getLag() {
+    return report == null ? List.of() : report.lag().stream().map(LagSvg::new).toList();
   }
 
   public List<SelectItem> getOpenFollowUps() {

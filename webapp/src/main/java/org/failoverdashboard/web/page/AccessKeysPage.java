@@ -18,9 +18,9 @@ import org.failoverdashboard.web.access.Holders;
 import org.jspecify.annotations.Nullable;
 
 /** Keys of programs: what there is, a new one, another secret, an end. */
-@Named
+@Named("keysPage")
 @RequestScoped
-public class KeysPage {
+public class AccessKeysPage {
   /** So long a program may take to get its new secret. */
   private static final Duration OVERLAP = Duration.ofHours(1);
 

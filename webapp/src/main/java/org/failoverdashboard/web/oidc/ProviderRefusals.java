@@ -1,7 +1,6 @@
 package org.failoverdashboard.web.oidc;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -15,19 +14,18 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
 import org.failoverdashboard.regions.api.MissingSecretException;
 import org.failoverdashboard.regions.api.Sealing;
 import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.web.company.RefusedException;
+import org.failoverdashboard.web.security.AccessEvents;
 import org.failoverdashboard.web.security.RequestRate;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers who was not let in by the provider, and tells them why. */
 @ApplicationScoped
-public class RefusalTelling {
-  private static final System.Logger LOG = System.getLogger(RefusalTelling.class.getName());
+public class ProviderRefusals {
+  private static final System.Logger LOG = System.getLogger(ProviderRefusals.class.getName());
 
   /** Of one address; whoever is refused more often fills the history with nothing new. */
   private static final int A_SECOND = 5;
@@ -40,8 +38,7 @@ public class RefusalTelling {
   private static final Duration TOLD_FOR = Duration.ofMinutes(10);
 
   @Inject private Sealing sealing;
-  @Inject private Event<DomainEvent> happened;
-  @Inject private Ids ids;
+  @Inject private AccessEvents events;
   @Inject private Time time;
   private Optional<RequestRate> rate = Optional.empty();
 
@@ -101,16 +98,11 @@ public class RefusalTelling {
     if (!rate().allows(address)) {
       return;
     }
-    happened.fire(
-        new DomainEvent(
-            ids.next(),
-            "access",
-            "access.provider.refused",
-            time.now(),
-            Actor.person(Objects.requireNonNullElse(refused.name(), NOBODY)),
-            null,
-            "Not let in from " + address + " by " + issuer + ": " + refused.detail(),
-            Map.of("address", address, "issuer", issuer, "refusal", refused.refusal().word())));
+    events.tell(
+        "access.provider.refused",
+        Actor.person(Objects.requireNonNullElse(refused.name(), NOBODY)),
+        "Not let in from " + address + " by " + issuer + ": " + refused.detail(),
+        Map.of("address", address, "issuer", issuer, "refusal", refused.refusal().word()));
   }
 
   private synchronized RequestRate rate() {

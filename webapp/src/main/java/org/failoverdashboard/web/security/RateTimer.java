@@ -20,7 +20,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-public class RateSharing {
+public class RateTimer {
   private static final long EVERY_MS = 1_000;
 
   @Inject private SignIn signIn;

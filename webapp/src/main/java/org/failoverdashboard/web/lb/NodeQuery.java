@@ -5,16 +5,17 @@ import java.util.Optional;
 import org.failoverdashboard.monitoring.api.ClusterView;
 import org.failoverdashboard.monitoring.api.LiveState;
 import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.web.lb.Verdict.Question;
 import org.jspecify.annotations.Nullable;
 
 /** What a load balancer asks about a node, whichever way it asks. */
-record Asked(ClusterView cluster, NodeView node, Question question) {
+record NodeQuery(ClusterView cluster, NodeView node, Question question) {
 
   /**
    * @param path such as {@code /clusters/orders/nodes/orders-1/primary}
    * @return empty where it names nothing that is watched
    */
-  static Optional<Asked> of(LiveState live, @Nullable String path) {
+  static Optional<NodeQuery> of(LiveState live, @Nullable String path) {
     List<String> parts = path == null ? List.of() : List.of(path.split("/", -1));
     if (parts.size() != 6 || !parts.get(1).equals("clusters") || !parts.get(3).equals("nodes")) {
       return Optional.empty();
@@ -26,7 +27,7 @@ record Asked(ClusterView cluster, NodeView node, Question question) {
                 .findFirst()
                 .flatMap(node ->
                     Question.named(parts.get(5))
-                        .map(question -> new Asked(cluster, node, question))));
+                        .map(question -> new NodeQuery(cluster, node, question))));
   }
 
   Verdict verdict(@Nullable MaxLag maxLag) {

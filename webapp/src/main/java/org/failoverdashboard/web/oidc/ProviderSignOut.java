@@ -16,13 +16,14 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.oidc.Oidc.Ready;
-import org.failoverdashboard.web.security.Identified;
+import org.failoverdashboard.web.problem.PlainPage;
+import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /** Who signs out here signs out at the provider, too (OpenID Connect RP-Initiated Logout 1.0). */
 @ApplicationScoped
-public class SigningOut {
-  private static final System.Logger LOG = System.getLogger(SigningOut.class.getName());
+public class ProviderSignOut {
+  private static final System.Logger LOG = System.getLogger(ProviderSignOut.class.getName());
 
   /**
    * The token is one way of saying who signs out, and grows with the person's groups. Keycloak
@@ -40,7 +41,7 @@ public class SigningOut {
    */
   public Optional<URI> there(HttpServletRequest request) {
     Optional<String> token =
-        Identified.in(request).map(Identity::session).flatMap(sessions::idToken);
+        RequestIdentity.in(request).map(Identity::session).flatMap(sessions::idToken);
     return token.isEmpty()
         ? Optional.empty()
         : oidc.ready().flatMap(ready -> there(ready, token.get(), request));
@@ -48,7 +49,7 @@ public class SigningOut {
 
   private static Optional<URI> there(Ready ready, String token, HttpServletRequest request) {
     try {
-      return there(ready, token, Reception.address(ready, "/login.xhtml", request));
+      return there(ready, token, ready.address("/login.xhtml", request));
     } catch (RefusedException | ParseException away) {
       LOG.log(System.Logger.Level.WARNING, "Nobody is signed out at the provider now", away);
       return Optional.empty();
@@ -72,6 +73,6 @@ public class SigningOut {
   /** Ends the response with a page that goes there. */
   public void goThere(URI there, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    GoOn.write(there.toString(), "Sign out at the provider, too", request, response);
+    PlainPage.goOn(there.toString(), "Sign out at the provider, too", request, response);
   }
 }

@@ -1,0 +1,82 @@
+package org.failoverdashboard.web.problem;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/** Pages that are written without Faces, by servlets and filters. Each ends the response. */
+public final class PlainPage {
+  private PlainPage() {}
+
+  /** A problem as people read it who sent a form: what happened, and the way back. */
+  static void problem(Problem problem, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    String main =
+        """
+        <section class="card missing">
+        <h1>%s</h1>
+        <p class="quiet">%s</p>
+        <p class="ways"><a class="button strong" href="%s">Open the page again</a>
+        <a class="button" href="%s/">Go to the overview</a></p>
+        </section>
+        """
+            .formatted(
+                escaped(problem.title()),
+                escaped(problem.detail()),
+                escaped(request.getRequestURI().replaceFirst("^[/\\\\]+", "/")),
+                escaped(request.getContextPath()));
+    response.setStatus(problem.status());
+    write(problem.title(), "", main, request, response);
+  }
+
+  /**
+   * A page that goes on to another one by itself. A redirect would not do: on the way from another
+   * site a browser sends no {@code SameSite=Strict} cookie, and a form's answer may not lead to one
+   * ({@code form-action}).
+   *
+   * @param text what the link says, for whoever's browser does not go on
+   */
+  public static void goOn(
+      String target, String text, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    String refresh = "<meta http-equiv=\"refresh\" content=\"0;url=%s\">\n";
+    String link = "<p class=\"ways\"><a class=\"button\" href=\"%s\">%s</a></p>";
+    write(
+        text,
+        refresh.formatted(escaped(target)),
+        link.formatted(escaped(target), escaped(text)),
+        request,
+        response);
+  }
+
+  private static void write(
+      String title,
+      String head,
+      String main,
+      HttpServletRequest request,
+      HttpServletResponse response)
+      throws IOException {
+    String page =
+        """
+        <!DOCTYPE html>
+        <html lang="en">
+        <head>
+        <meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+        %s<title>%s · Failover Dashboard</title>
+        <link rel="stylesheet" href="%s/assets/pages.css">
+        </head>
+        <body class="sign-in"><main>%s</main></body>
+        </html>
+        """
+            .formatted(head, escaped(title), escaped(request.getContextPath()), main);
+    ProblemWriter.end("text/html;charset=UTF-8", page.getBytes(StandardCharsets.UTF_8), response);
+  }
+
+  private static String escaped(String text) {
+    return text.replace("&", "&amp;")
+        .replace("<", "&lt;")
+        .replace(">", "&gt;")
+        .replace("\"", "&quot;");
+  }
+}
