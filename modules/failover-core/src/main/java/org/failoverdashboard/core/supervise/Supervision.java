@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
+import static org.failoverdashboard.monitoring.api.FailureKind.Meaning.DEAD_AFTER_SILENCE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,12 @@ public final class Supervision {
 
   /** Asking without a pause would only slow down the answers, and the promotion of others. */
   private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(2);
+
+  /**
+   * While a silence is too short to prove anything no answer can, and the witnesses' connections
+   * are needed to have them ask the primary for a sign of life.
+   */
+  private static final Duration BEFORE_LIMIT = Duration.ofMillis(50);
 
   /** Up to so many ask no more together than one alone. */
   private static final long MOST_ASKING = 50;
@@ -292,10 +300,21 @@ public final class Supervision {
         means.watching().all().stream()
             .filter(other -> other.diagnosis().kind() == Kind.PRIMARY_SUSPECTED)
             .count();
-    asksAgain =
-        time.nanoTime()
-            + BETWEEN_QUESTIONS.multipliedBy(Math.clamp(asking, 1, MOST_ASKING)).toNanos();
+    long pause = BETWEEN_QUESTIONS.multipliedBy(Math.clamp(asking, 1, MOST_ASKING)).toNanos();
+    long now = time.nanoTime();
+    asksAgain = now + Math.max(pause, Math.min(untilLimit(seen, now), BEFORE_LIMIT.toNanos()));
     return Next.AT_ONCE;
+  }
+
+  /** In how many nanoseconds the primary's silence may prove something; 0 if it is not silent. */
+  private static long untilLimit(ClusterObserved seen, long now) {
+    long limit = seen.observations().cluster().policy().silenceLimit().toNanos();
+    return seen.observations()
+        .primary()
+        .filter(primary ->
+            primary.failure().filter(it -> it.kind().meaning() == DEAD_AFTER_SILENCE).isPresent())
+        .map(primary -> primary.unusableSince().orElse(now) + limit - now)
+        .orElse(0L);
   }
 
   private Next carryOut(Ordered ordered, ClusterObserved seen) throws InterruptedException {

@@ -91,6 +91,23 @@ class SupervisionTest {
   }
 
   @Test
+  void witnessesAreAskedSeldomUntilTheSilenceLimitAndOftenFromThenOn() throws InterruptedException {
+    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
+    long lost =
+        room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    Situation situation = room.situation();
+    room.nanos = lost + Duration.ofMillis(430).toNanos();
+    Supervision supervision = room.supervision(situation);
+
+    for (int i = 0; i < 4; i++) {
+      supervision.consider();
+    }
+
+    assertThat(room.slept)
+        .containsExactly(Duration.ofMillis(50), Duration.ofMillis(20), Duration.ofMillis(2));
+  }
+
+  @Test
   void whatTheWitnessesProveIsActedOnAtOnce() throws InterruptedException {
     TestCluster dead = room.seen;
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);

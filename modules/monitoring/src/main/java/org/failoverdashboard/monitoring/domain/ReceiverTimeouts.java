@@ -70,6 +70,7 @@ public final class ReceiverTimeouts {
 
   private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(10);
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
+  private static final Duration WHEN_DUE = Duration.ofMillis(3);
 
   /**
    * Nobody else counts it in microseconds, which PostgreSQL takes (manual, 19.1.1), or sets so few
@@ -229,7 +230,7 @@ public final class ReceiverTimeouts {
     long asked = time.nanoTime();
     long limit = timeout.multipliedBy(2).toNanos();
     while (time.nanoTime() - asked < limit) {
-      time.sleep(BETWEEN_LOOKS);
+      time.sleep(untilNextLook(timeout.minusNanos(time.nanoTime() - asked)));
       Duration sinceAsked = Duration.ofNanos(time.nanoTime() - asked);
       Optional<Duration> lastMessage =
           standbys
@@ -245,5 +246,13 @@ public final class ReceiverTimeouts {
       }
     }
     return false;
+  }
+
+  /** A failover waits for the look that finds the receiver gone: that one comes when it is due. */
+  private static Duration untilNextLook(Duration untilDue) {
+    if (untilDue.abs().compareTo(BETWEEN_LOOKS) >= 0) {
+      return BETWEEN_LOOKS;
+    }
+    return untilDue.isPositive() ? untilDue.plus(WHEN_DUE) : WHEN_DUE;
   }
 }

@@ -61,6 +61,19 @@ class ReceiverTimeoutsTest {
   }
 
   @Test
+  void theEndOfTheReceiverIsSeenWithinMilliseconds() throws Exception {
+    ClusterObservations silent = silent();
+    long asked = time.nanoTime();
+    standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 180_000);
+    standby.endsAt = asked + Duration.ofMillis(1_004).toNanos();
+
+    timeouts.observed(silent);
+    standby.doAll();
+
+    assertThat(Duration.ofNanos(time.nanoTime() - asked)).hasMillis(1_006);
+  }
+
+  @Test
   void theRestOfAnObserverThatDiedIsNotTakenForWhatPeopleSet() throws Exception {
     standby.written = "3500000us";
 
@@ -141,6 +154,7 @@ class ReceiverTimeoutsTest {
     private boolean goneAfterReload;
     private @Nullable ServerState says;
     private Duration away = Duration.ZERO;
+    private long endsAt = Long.MAX_VALUE;
 
     void doAll() throws InterruptedException {
       while (!tasks.isEmpty()) {
@@ -182,7 +196,7 @@ class ReceiverTimeoutsTest {
       time.pass(away);
       written = putBack == null ? written : putBack;
       putBack = null;
-      return Optional.ofNullable(says);
+      return Optional.ofNullable(says).filter(_ -> time.nanoTime() < endsAt);
     }
 
     @Override
