@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Candidate;
-import org.failoverdashboard.core.api.Choice;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Order;
@@ -234,5 +233,22 @@ public final class Candidates {
   private static int regionRank(Policy policy, Node node) {
     int rank = policy.regionOrder().indexOf(node.region());
     return rank < 0 ? Integer.MAX_VALUE : rank;
+  }
+
+  /** Who becomes the primary, decided on positions that can no longer change. */
+  public sealed interface Choice {
+    /** Promote this standby. */
+    record Promote(Node node, Loss loss) implements Choice {}
+
+    /**
+     * Promote nobody.
+     *
+     * @param rule which rule forbids it: {@code no-candidate} or {@code loss-not-allowed}
+     */
+    record Refuse(String rule, String reason, List<Candidate> candidates) implements Choice {
+      public Refuse {
+        candidates = List.copyOf(candidates);
+      }
+    }
   }
 }

@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.failoverdashboard.core.api.Choice;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Reading;
@@ -59,7 +58,7 @@ public final class Failover {
   private final Servers servers;
   private final Ledger ledger;
   private final Together together;
-  private final Report report;
+  private final FailoverReport report;
   private final Counsel counsel;
   private final Patience patience;
   private final Mandate mandate;
@@ -85,7 +84,7 @@ public final class Failover {
       Servers servers,
       Ledger ledger,
       Together together,
-      Report report,
+      FailoverReport report,
       Counsel counsel,
       Time time,
       Patience patience) {
@@ -122,7 +121,8 @@ public final class Failover {
    *
    * @param upstreams what the standbys stream from, asked while the claim was recorded
    */
-  public Ending begin(Together.Pending<Servers.Upstream> upstreams) throws InterruptedException {
+  public FailoverEnd begin(Together.Pending<Servers.Upstream> upstreams)
+      throws InterruptedException {
     asked = upstreams;
     String manager =
         upstreams.await().values().stream()
@@ -146,7 +146,7 @@ public final class Failover {
   }
 
   /** Goes on from what is recorded until it ends one way or another. */
-  public Ending carryOn(Progress progress) throws InterruptedException {
+  public FailoverEnd carryOn(Progress progress) throws InterruptedException {
     return carryOn(progress, true);
   }
 
@@ -155,30 +155,31 @@ public final class Failover {
    * leader cut cannot bear witness. Somebody is promoted only where the cut itself proves that the
    * primary can acknowledge nothing; otherwise all is given back, and the standbys are asked anew.
    */
-  public Ending carryOnUnproved(Progress progress) throws InterruptedException {
+  public FailoverEnd carryOnUnproved(Progress progress) throws InterruptedException {
     return carryOn(progress, false);
   }
 
-  private Ending carryOn(Progress progress, boolean proved) throws InterruptedException {
+  private FailoverEnd carryOn(Progress progress, boolean proved) throws InterruptedException {
     takeOver(progress);
     try {
       Optional<Node> promoting =
           progress.promotingNode().flatMap(id -> electorate().cluster().node(id));
       return promoting.isPresent() ? finishPromotionOf(promoting.get()) : promoteBest(proved);
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     } finally {
       oldPrimary.leave();
     }
   }
 
   /** Gives up what an earlier leader began: nobody was promoted, and nobody shall be. */
-  public Ending giveUp(Progress progress, String rule, String reason) throws InterruptedException {
+  public FailoverEnd giveUp(Progress progress, String rule, String reason)
+      throws InterruptedException {
     takeOver(progress);
     try {
       return abandon(rule, reason);
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
@@ -189,16 +190,17 @@ public final class Failover {
    *
    * @param rule which rule says so
    */
-  public Ending giveWay(Progress progress, String rule, String reason) throws InterruptedException {
+  public FailoverEnd giveWay(Progress progress, String rule, String reason)
+      throws InterruptedException {
     takeOver(progress);
     try {
       List<Node> cut = perhapsCut();
       mandate.intend(Map.of(Step.RESTORE, cut));
       restore(cut);
       ledger.abandoned(claim, reason);
-      return new Ending.Abandoned(rule, reason);
+      return new FailoverEnd.Abandoned(rule, reason);
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
@@ -208,7 +210,7 @@ public final class Failover {
    * xlogrecovery.c, {@code WaitForWALToBecomeAvailable}): until it does it is fenced, and the rest
    * is left to the next try.
    */
-  public Ending holdBack(Progress progress, Node chosen) throws InterruptedException {
+  public FailoverEnd holdBack(Progress progress, Node chosen) throws InterruptedException {
     takeOver(progress);
     try {
       if (isFenced(chosen)) {
@@ -216,22 +218,22 @@ public final class Failover {
         mandate.intend(Map.of(Step.RESTORE, cut));
         restore(cut);
       }
-      return new Ending.Suspended(
+      return new FailoverEnd.Suspended(
           chosen.name()
               + " was to be promoted, and may be until it streams again: if it does not soon, see its"
               + " log, and build it anew where the WAL that it needs is gone");
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
   /** Gives up as well to promote that one, which streams again and may still be fenced for it. */
-  public Ending giveUp(Progress progress, Node heldBack, String rule, String reason)
+  public FailoverEnd giveUp(Progress progress, Node heldBack, String rule, String reason)
       throws InterruptedException {
     try {
       mandate.take(Step.LIFT, heldBack, () -> lift(heldBack));
     } catch (ServerException failed) {
-      return new Ending.Suspended(failed.reason());
+      return new FailoverEnd.Suspended(failed.reason());
     }
     return giveUp(progress, rule, reason);
   }
@@ -241,39 +243,42 @@ public final class Failover {
    *
    * @param cut who might still be promoted by it, and is kept from taking writes; null where nobody
    */
-  public Ending leave(@Nullable Node cut, String rule, String reason) throws InterruptedException {
+  public FailoverEnd leave(@Nullable Node cut, String rule, String reason)
+      throws InterruptedException {
     try {
       if (cut != null && !isFenced(cut)) {
-        return new Ending.Suspended(cut.name() + " was to be promoted, and may have been");
+        return new FailoverEnd.Suspended(cut.name() + " was to be promoted, and may have been");
       }
       ledger.abandoned(claim, reason);
-      return new Ending.Abandoned(rule, reason);
+      return new FailoverEnd.Abandoned(rule, reason);
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
-  private Ending promoteBest(boolean proved) throws LedgerException, InterruptedException {
+  private FailoverEnd promoteBest(boolean proved) throws LedgerException, InterruptedException {
     oldPrimary.tryToFence();
     cutAll();
     return switch (choose()) {
-      case Choice.Refuse refuse when gone.isEmpty() -> abandon(refuse.rule(), refuse.reason());
-      case Choice.Refuse refuse ->
-          new Ending.Suspended(
+      case Candidates.Choice.Refuse refuse when gone.isEmpty() ->
+          abandon(refuse.rule(), refuse.reason());
+      case Candidates.Choice.Refuse refuse ->
+          new FailoverEnd.Suspended(
               refuse.reason()
                   + "; whoever was promoted is gone: start it again, or have an order to adopt name"
                   + " the primary");
-      case Choice.Promote promote when !proved && promote.loss().whyUnstopped().isPresent() ->
+      case Candidates.Choice.Promote promote
+          when !proved && promote.loss().whyUnstopped().isPresent() ->
           abandon(
               "proof-lost",
               "nothing seen now proves that the primary is dead: its standbys get their upstream"
                   + " back, to bear witness");
-      case Choice.Promote promote -> promote(promote.node(), promote.loss());
+      case Candidates.Choice.Promote promote -> promote(promote.node(), promote.loss());
     };
   }
 
   /** Those that were read and are gone since count for what may be lost, and cannot be chosen. */
-  private Choice choose() {
+  private Candidates.Choice choose() {
     return Candidates.choose(electorate(), readings.values(), gone);
   }
 
@@ -399,7 +404,7 @@ public final class Failover {
         .isPresent();
   }
 
-  Ending promote(Node chosen, Loss loss) throws LedgerException, InterruptedException {
+  FailoverEnd promote(Node chosen, Loss loss) throws LedgerException, InterruptedException {
     Veto objection = counsel.objection(electorate()).orElse(null);
     if (objection != null && gone.isEmpty()) {
       return abandon("vetoed", objection.reason());
@@ -424,7 +429,7 @@ public final class Failover {
   /**
    * An earlier leader intended to promote that one: it alone may be promoted, unless it is dead.
    */
-  private Ending finishPromotionOf(Node chosen) throws LedgerException, InterruptedException {
+  private FailoverEnd finishPromotionOf(Node chosen) throws LedgerException, InterruptedException {
     oldPrimary.tryToFence();
     return finish(chosen, null);
   }
@@ -434,7 +439,8 @@ public final class Failover {
    *
    * @param loss null where an earlier leader judged it
    */
-  Ending finish(Node chosen, @Nullable Loss loss) throws LedgerException, InterruptedException {
+  FailoverEnd finish(Node chosen, @Nullable Loss loss)
+      throws LedgerException, InterruptedException {
     List<Node> others = followersOf(chosen);
     Duration limit = others.isEmpty() ? patience.promote() : SOON;
     perhapsPromotes = true;
@@ -461,19 +467,19 @@ public final class Failover {
       }
       return isOldPrimaryBack() && gone.isEmpty() && isFenced(chosen)
           ? openOldPrimary(late.reason())
-          : new Ending.Suspended(late.reason());
+          : new FailoverEnd.Suspended(late.reason());
     } catch (ServerException failed) {
       following.cancel();
       return counsel.dead(chosen)
           ? next(chosen)
-          : new Ending.Suspended(
+          : new FailoverEnd.Suspended(
               "%s; should %s be gone, it may have been promoted: start it again, or keep it stopped, promote another one by hand, and have an order to adopt name that"
                   .formatted(failed.reason(), chosen.name()));
     }
     publish(chosen, loss != null && loss.isExcluded());
     awaitFollowers(chosen, following, others);
     ledger.completed(claim);
-    return new Ending.Completed(chosen);
+    return new FailoverEnd.Completed(chosen);
   }
 
   /** Here, or before this observer carried the failover on: it was proved dead then. */
@@ -486,12 +492,13 @@ public final class Failover {
    * Whoever was to be promoted may be held up for ever, and the old primary is back: it serves
    * again. The next try sees that, and has the other one stay a standby ({@link #holdBack}).
    */
-  private Ending openOldPrimary(String late) throws LedgerException, InterruptedException {
+  private FailoverEnd openOldPrimary(String late) throws LedgerException, InterruptedException {
     oldPrimary.leave();
     List<Node> fenced = oldPrimary.toLift();
     mandate.intend(Map.of(Step.LIFT, fenced));
     together.begin(fenced, node -> mandate.take(Step.LIFT, node, () -> lift(node))).await();
-    return new Ending.Suspended(late + "; " + electorate().oldPrimaryName() + " is back instead");
+    return new FailoverEnd.Suspended(
+        late + "; " + electorate().oldPrimaryName() + " is back instead");
   }
 
   /**
@@ -499,7 +506,7 @@ public final class Failover {
    * it what they lacked. If one of them may take its place, that is promoted instead; otherwise the
    * first is waited for again.
    */
-  private Ending passOver(Node late, @Nullable Loss loss)
+  private FailoverEnd passOver(Node late, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
     cutAll();
     // It may have begun its next timeline: a server does before its recovery_end_command runs, and
@@ -508,8 +515,8 @@ public final class Failover {
         late.id(), (_, reading) -> reading.onTimeline(electorate().timeline()));
     Set<NodeId> passed = new HashSet<>(gone);
     passed.add(late.id());
-    Choice choice = Candidates.choose(electorate(), readings.values(), passed);
-    if (choice instanceof Choice.Promote next
+    Candidates.Choice choice = Candidates.choose(electorate(), readings.values(), passed);
+    if (choice instanceof Candidates.Choice.Promote next
         && mayReplace(next, readings.get(late.id()))
         && isFenced(late)) {
       gone.add(late.id());
@@ -525,7 +532,7 @@ public final class Failover {
    * @param late where the one stands that is held up; null when it did not tell: it may have left
    *     recovery by now
    */
-  private boolean mayReplace(Choice.Promote next, @Nullable Reading late) {
+  private boolean mayReplace(Candidates.Choice.Promote next, @Nullable Reading late) {
     Reading reading = readings.get(next.node().id());
     if (late == null || reading == null) {
       return false;
@@ -546,7 +553,7 @@ public final class Failover {
     }
   }
 
-  private Ending next(Node dead) throws LedgerException, InterruptedException {
+  private FailoverEnd next(Node dead) throws LedgerException, InterruptedException {
     gone.add(dead.id());
     return promoteBest(true);
   }
@@ -587,15 +594,16 @@ public final class Failover {
    * A quiesced primary that died in its switchover comes back without taking writes: that stays on
    * record, so that it is released then.
    */
-  private Ending abandon(String rule, String reason) throws LedgerException, InterruptedException {
-    return claim.target() == null ? giveBack(rule, reason) : new Ending.Suspended(reason);
+  private FailoverEnd abandon(String rule, String reason)
+      throws LedgerException, InterruptedException {
+    return claim.target() == null ? giveBack(rule, reason) : new FailoverEnd.Suspended(reason);
   }
 
   /**
    * Gives every standby that was cut its upstream back, and ends it. Once the primary serves again
    * that waits for nobody: whoever lost it is pointed to it later, as after {@link #giveWay}.
    */
-  Ending giveBack(String rule, String reason) throws LedgerException, InterruptedException {
+  FailoverEnd giveBack(String rule, String reason) throws LedgerException, InterruptedException {
     oldPrimary.leave();
     List<Node> cut = perhapsCut();
     List<Node> fenced = oldPrimary.toLift();
@@ -607,13 +615,13 @@ public final class Failover {
             .await()
             .size();
     if (restored < perhapsCut().size() && !rule.equals(PRIMARY_BACK)) {
-      return new Ending.Suspended("not every standby has its upstream back");
+      return new FailoverEnd.Suspended("not every standby has its upstream back");
     }
     if (lifted < fenced.size()) {
-      return new Ending.Suspended("the old primary may be fenced, and it does not answer");
+      return new FailoverEnd.Suspended("the old primary may be fenced, and it does not answer");
     }
     ledger.abandoned(claim, reason);
-    return new Ending.Abandoned(rule, reason);
+    return new FailoverEnd.Abandoned(rule, reason);
   }
 
   private List<Node> perhapsCut() {

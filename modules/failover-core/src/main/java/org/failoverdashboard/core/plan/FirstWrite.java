@@ -18,7 +18,7 @@ final class FirstWrite {
   private final Servers servers;
   private final Ledger ledger;
   private final Mandate mandate;
-  private final Report report;
+  private final FailoverReport report;
   private final Patience patience;
   private boolean awaitsStandby;
 
@@ -27,7 +27,7 @@ final class FirstWrite {
       Servers servers,
       Ledger ledger,
       Mandate mandate,
-      Report report,
+      FailoverReport report,
       Patience patience) {
     this.claim = claim;
     this.servers = servers;

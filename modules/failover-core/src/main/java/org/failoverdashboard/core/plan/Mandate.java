@@ -37,7 +37,7 @@ final class Mandate {
 
   private final Claim claim;
   private final Ledger ledger;
-  private final Report report;
+  private final FailoverReport report;
   private final Time time;
   private final Duration fresh;
   private final Map<Intent, Long> intended = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ final class Mandate {
   /** Why the last record could not be made; null when it was. */
   private volatile @Nullable LedgerException refusal;
 
-  Mandate(Claim claim, Ledger ledger, Report report, Time time, Duration fresh) {
+  Mandate(Claim claim, Ledger ledger, FailoverReport report, Time time, Duration fresh) {
     this.claim = claim;
     this.ledger = ledger;
     this.report = report;

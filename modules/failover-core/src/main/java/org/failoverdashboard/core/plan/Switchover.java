@@ -71,7 +71,7 @@ public final class Switchover {
   }
 
   /** Does all of it, or gives back what it took. */
-  public Ending begin() throws InterruptedException {
+  public FailoverEnd begin() throws InterruptedException {
     List<Node> standbys = List.of();
     try {
       standbys = List.copyOf(failover.intendCut());
@@ -85,7 +85,7 @@ public final class Switchover {
     } catch (LedgerException lost) {
       return quiescing && !failover.promotes()
           ? releaseUnrecorded(standbys, lost.reason())
-          : new Ending.Suspended(lost.reason());
+          : new FailoverEnd.Suspended(lost.reason());
     }
   }
 
@@ -95,7 +95,8 @@ public final class Switchover {
    *
    * @param undoing why this observer was undoing it already; null when it was not
    */
-  public Ending carryOn(Progress progress, @Nullable String undoing) throws InterruptedException {
+  public FailoverEnd carryOn(Progress progress, @Nullable String undoing)
+      throws InterruptedException {
     if (progress.promoting() != null) {
       return failover.carryOn(progress);
     }
@@ -106,7 +107,7 @@ public final class Switchover {
           Objects.requireNonNullElse(
               undoing, "the observer that led the switchover went away in its middle"));
     } catch (LedgerException lost) {
-      return new Ending.Suspended(lost.reason());
+      return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
@@ -116,8 +117,9 @@ public final class Switchover {
    * nobody promotes it then ({@link Servers#promote}). Whoever leads when the database is back ends
    * it.
    */
-  private Ending releaseUnrecorded(List<Node> standbys, String reason) throws InterruptedException {
-    Ending suspended = new Ending.Suspended(reason, reason);
+  private FailoverEnd releaseUnrecorded(List<Node> standbys, String reason)
+      throws InterruptedException {
+    FailoverEnd suspended = new FailoverEnd.Suspended(reason, reason);
     if (!released && !failover.leads()) {
       return suspended;
     }
@@ -138,14 +140,14 @@ public final class Switchover {
       failover.restoreUnrecorded(cut);
       return suspended;
     } catch (ServerException failed) {
-      return new Ending.Suspended(reason + "; " + failed.reason(), reason);
+      return new FailoverEnd.Suspended(reason + "; " + failed.reason(), reason);
     }
   }
 
   /**
    * The other standbys are cut beside the quiescing, since nobody can write any more in any case.
    */
-  private Ending quiesceAndPromote(Collection<Node> standbys)
+  private FailoverEnd quiesceAndPromote(Collection<Node> standbys)
       throws LedgerException, InterruptedException {
     if (!standbys.contains(target)) {
       return undo("target-lost", failover.whyNotCut(target));
@@ -168,7 +170,7 @@ public final class Switchover {
    * A primary that nobody writes to still writes WAL of its own: the end is read when the others
    * get no more of it, or they could hold what the target lacks, and never follow it.
    */
-  private Ending readAgainAndPromote(Collection<Reading> others)
+  private FailoverEnd readAgainAndPromote(Collection<Reading> others)
       throws LedgerException, InterruptedException {
     Lsn end;
     try {
@@ -196,7 +198,7 @@ public final class Switchover {
     }
   }
 
-  private Ending catchUpAndPromote(Lsn end) throws LedgerException, InterruptedException {
+  private FailoverEnd catchUpAndPromote(Lsn end) throws LedgerException, InterruptedException {
     try {
       catchUp(end);
     } catch (ServerException failed) {
@@ -235,7 +237,7 @@ public final class Switchover {
         .take(Step.QUIESCE, primary, () -> servers.quiesce(primary, claim.term(), QUIESCE));
   }
 
-  private Ending cutAndPromote(Lsn end) throws LedgerException, InterruptedException {
+  private FailoverEnd cutAndPromote(Lsn end) throws LedgerException, InterruptedException {
     Reading held;
     try {
       held = cutTarget();
@@ -297,7 +299,8 @@ public final class Switchover {
    * record while nobody else can act. One that died meanwhile cannot be given anything back: the
    * switchover stays as it is until the rules say that it is dead, and goes on as a failover then.
    */
-  private Ending undo(String rule, String reason) throws LedgerException, InterruptedException {
+  private FailoverEnd undo(String rule, String reason)
+      throws LedgerException, InterruptedException {
     try {
       if (quiescing && failover.leads()) {
         releaseNow();
@@ -306,15 +309,15 @@ public final class Switchover {
         failover.mandate().take(Step.RELEASE, primary, this::release);
       }
     } catch (ServerException failed) {
-      return new Ending.Suspended(reason + "; " + failed.reason(), reason);
+      return new FailoverEnd.Suspended(reason + "; " + failed.reason(), reason);
     }
     failover.mandate().requireLastRecord();
-    Ending ending = failover.giveBack(rule, reason);
-    if (ending instanceof Ending.Suspended suspended) {
-      return new Ending.Suspended(suspended.reason(), reason);
+    FailoverEnd end = failover.giveBack(rule, reason);
+    if (end instanceof FailoverEnd.Suspended suspended) {
+      return new FailoverEnd.Suspended(suspended.reason(), reason);
     }
     report.released(primary, reason);
-    return ending;
+    return end;
   }
 
   private void releaseNow() throws ServerException {

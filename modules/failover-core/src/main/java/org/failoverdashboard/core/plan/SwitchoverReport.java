@@ -4,7 +4,7 @@ import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;
 
 /** Who is told, beside what a failover tells, how a switchover goes on; returns at once. */
-public interface SwitchoverReport extends Report {
+public interface SwitchoverReport extends FailoverReport {
   /**
    * The primary takes no more writes.
    *

@@ -92,7 +92,7 @@ final class ClusterCounsel implements Counsel {
             .toList();
     means.watching().look(cluster, witnesses, TESTIMONY);
     ClusterObserved seen =
-        Promoted.seen(
+        PromotedNode.seen(
             means.watching(), means.watching().cluster(cluster).orElse(now), promoted.id());
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,

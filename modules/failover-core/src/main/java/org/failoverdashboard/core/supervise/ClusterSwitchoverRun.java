@@ -71,7 +71,7 @@ final class ClusterSwitchoverRun {
   }
 
   /** Begins, or goes on with what another observer began. */
-  void carryOut(Ordered ordered, ClusterSwitchover across, ClusterObserved seen)
+  void carryOut(PlacedOrder ordered, ClusterSwitchover across, ClusterObserved seen)
       throws InterruptedException {
     ClusterObserved standby = means.watching().cluster(across.to()).orElse(null);
     if (standby == null || !looked(seen) || !looked(standby)) {
@@ -107,7 +107,7 @@ final class ClusterSwitchoverRun {
   }
 
   private void begin(
-      Ordered ordered,
+      PlacedOrder ordered,
       ClusterSwitchover across,
       Snapshot snapshot,
       ClusterObservations standby,
@@ -145,14 +145,14 @@ final class ClusterSwitchoverRun {
     private final long token;
 
     /** With the step that is recorded. */
-    private Ordered ordered;
+    private PlacedOrder ordered;
 
     /** With the step that is taken. */
     private Begun at;
 
     private String givenUp = "it was given up";
 
-    Course(Ordered ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
+    Course(PlacedOrder ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
       this.main = ordered.cluster();
       this.standby = standby;
       this.open = open;

@@ -94,7 +94,7 @@ final class Corrections {
    *
    * @param fences false where somebody else acts on the servers
    */
-  void adopt(Ordered ordered, Snapshot snapshot, Decision decision, boolean fences, long token)
+  void adopt(PlacedOrder ordered, Snapshot snapshot, Decision decision, boolean fences, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     NodeId primary = Objects.requireNonNull(decision.subject());
@@ -267,7 +267,7 @@ final class Corrections {
    * <p>For whom commits wait is told before it is changed: it has to be set again by a person, and
    * nobody could read it any more when a step fails.
    */
-  void commitAlone(Ordered ordered, Snapshot snapshot, Decision decision, long token)
+  void commitAlone(PlacedOrder ordered, Snapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     Node primary = seen.primary().orElseThrow().node();

@@ -58,11 +58,11 @@ public final class Handover {
    *
    * @param supervised is given each order that waits, to carry it out
    */
-  public void orders(BiConsumer<ClusterId, Ordered> supervised) throws LedgerException {
+  public void orders(BiConsumer<ClusterId, PlacedOrder> supervised) throws LedgerException {
     if (!leadership.leading()) {
       return;
     }
-    for (Ordered ordered : records.ordered()) {
+    for (PlacedOrder ordered : records.ordered()) {
       supervised.accept(ordered.cluster(), ordered);
     }
   }

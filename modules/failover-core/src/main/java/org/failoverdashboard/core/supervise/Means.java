@@ -3,8 +3,8 @@ package org.failoverdashboard.core.supervise;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Counsel;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverReport;
 import org.failoverdashboard.core.plan.Patience;
-import org.failoverdashboard.core.plan.Report;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
@@ -39,7 +39,7 @@ public record Means(
     this(watching, records, leadership, servers, together, journal, time, patience, Patroni.NONE);
   }
 
-  Failover failover(Claim claim, Report report, Counsel counsel) {
+  Failover failover(Claim claim, FailoverReport report, Counsel counsel) {
     return new Failover(claim, servers, records, together, report, counsel, time, patience);
   }
 

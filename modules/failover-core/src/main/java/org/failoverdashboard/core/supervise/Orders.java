@@ -22,7 +22,7 @@ final class Orders {
   private final Situation situation;
   private final SupervisedCluster state;
   private final Preflight preflight;
-  private final AtomicReference<@Nullable Ordered> waiting = new AtomicReference<>();
+  private final AtomicReference<@Nullable PlacedOrder> waiting = new AtomicReference<>();
 
   Orders(Means means, Situation situation, SupervisedCluster state, Preflight preflight) {
     this.means = means;
@@ -32,22 +32,22 @@ final class Orders {
   }
 
   /** Called from any thread; what is ordered again while it waits here is the same. */
-  void offer(Ordered ordered) {
+  void offer(PlacedOrder ordered) {
     waiting.set(ordered);
   }
 
   /** Handed out once; while it is recorded as waiting, it is offered again and again. */
-  Optional<Ordered> take() {
+  Optional<PlacedOrder> take() {
     return Optional.ofNullable(waiting.getAndSet(null));
   }
 
   /** The order that waits, where it names the primary. */
-  Optional<Ordered> naming() {
-    return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == Ordered.Kind.ADOPT);
+  Optional<PlacedOrder> naming() {
+    return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == PlacedOrder.Kind.ADOPT);
   }
 
   /** It may not be carried out. */
-  void refuse(Ordered ordered, Decision decision, long token) {
+  void refuse(PlacedOrder ordered, Decision decision, long token) {
     try {
       means.records().answer(ordered, decision, token);
       state.refused(ordered, decision);
@@ -56,14 +56,14 @@ final class Orders {
     }
   }
 
-  private static Decision decide(Ordered ordered, Snapshot snapshot, Readiness readiness) {
-    return ordered.kind() == Ordered.Kind.DRILL
+  private static Decision decide(PlacedOrder ordered, Snapshot snapshot, Readiness readiness) {
+    return ordered.kind() == PlacedOrder.Kind.DRILL
         ? SwitchoverRules.drill(snapshot, ordered.target(), readiness)
         : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
   }
 
   /** The servers are asked first: once the writers are gone it is too late to find out. */
-  void switchOver(Ordered ordered, ClusterObserved seen) throws InterruptedException {
+  void switchOver(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
     Readiness readiness = preflight.now(seen);
     long token = means.leadership().token();
     Snapshot snapshot = situation.snapshot(seen);

@@ -64,7 +64,7 @@ final class PatroniRun {
   }
 
   /** Whether that is for Patroni to decide. */
-  boolean takes(Ordered ordered) {
+  boolean takes(PlacedOrder ordered) {
     return switch (ordered.kind()) {
       case SWITCHOVER, DRILL, FAILOVER ->
           ordered.across() != null || means.patroni().decides(ordered.cluster());
@@ -105,7 +105,7 @@ final class PatroniRun {
     }
   }
 
-  void carryOut(Ordered ordered, ClusterObserved seen) throws InterruptedException {
+  void carryOut(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
     ClusterSwitchover across = ordered.across();
     if (across != null) {
       clusters.carryOut(ordered, across, seen);
@@ -142,12 +142,12 @@ final class PatroniRun {
     }
   }
 
-  private static Decision decide(Ordered ordered, Snapshot snapshot, PatroniCluster patroni) {
-    if (ordered.kind() == Ordered.Kind.DRILL) {
+  private static Decision decide(PlacedOrder ordered, Snapshot snapshot, PatroniCluster patroni) {
+    if (ordered.kind() == PlacedOrder.Kind.DRILL) {
       return PatroniRules.drill(snapshot);
     }
     Outcome wanted =
-        ordered.kind() == Ordered.Kind.FAILOVER ? Outcome.FAIL_OVER : Outcome.SWITCH_OVER;
+        ordered.kind() == PlacedOrder.Kind.FAILOVER ? Outcome.FAIL_OVER : Outcome.SWITCH_OVER;
     Decision decision = PatroniRules.decide(snapshot, wanted, ordered.target(), patroni);
     boolean alone =
         !ordered.approved()
@@ -163,7 +163,7 @@ final class PatroniRun {
   private record Begun(OpenIncident open, long nanos) {}
 
   /** From its record on nobody else hands it over: a second one would send the primary back. */
-  private Begun begin(Ordered ordered, Decision decision, Snapshot snapshot, long token)
+  private Begun begin(PlacedOrder ordered, Decision decision, Snapshot snapshot, long token)
       throws LedgerException {
     if (decision.outcome() == Outcome.FAIL_OVER) {
       OpenIncident open = state.confirmed(snapshot, decision);
@@ -200,7 +200,8 @@ final class PatroniRun {
    * What the servers show counts more than an answer that came too late, or not at all. What was
    * refused was not done, whomever Patroni promoted by itself meanwhile.
    */
-  private void end(Ordered ordered, Decision decision, Course course, Answer answer, long token) {
+  private void end(
+      PlacedOrder ordered, Decision decision, Course course, Answer answer, long token) {
     String words = "Patroni: " + answer.words();
     Outcome outcome =
         answer.done() || (answer.begun() && course.led(decision.subject()))

@@ -32,7 +32,7 @@ public interface Records extends Ledger {
       throws LedgerException;
 
   /** What people ordered and nobody has begun, unless it has expired; the oldest first. */
-  List<Ordered> ordered() throws LedgerException;
+  List<PlacedOrder> ordered() throws LedgerException;
 
   /**
    * An order goes to Patroni, unless it has expired: from here on nobody begins with it.
@@ -41,7 +41,7 @@ public interface Records extends Ledger {
    * @throws LedgerException NOT_LEADING too when somebody else has done so, or the cluster was
    *     paused
    */
-  void handToPatroni(Ordered ordered, UUID incident, long token) throws LedgerException;
+  void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException;
 
   /** The cluster follows another one by now: none of its nodes is published as its primary. */
   void withdraw(ClusterId cluster, long token) throws LedgerException;
@@ -53,14 +53,14 @@ public interface Records extends Ledger {
    * @throws LedgerException NOT_LEADING too when another one was, or it has ended; before the first
    *     step also when it has expired, or one of the clusters was paused
    */
-  void intend(Ordered ordered, ClusterSwitchover.Begun next, long token) throws LedgerException;
+  void intend(PlacedOrder ordered, ClusterSwitchover.Begun next, long token) throws LedgerException;
 
   /**
    * Ends an order that no failover of this program carries out: it was refused, or done by adopting
    * the node that it named, by releasing the primary's commits, or by Patroni. With NOTHING it
    * began and was given up.
    */
-  void answer(Ordered ordered, Decision decision, long token) throws LedgerException;
+  void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException;
 
   /**
    * Names as primary, in a new term, the node that the servers themselves made their primary.

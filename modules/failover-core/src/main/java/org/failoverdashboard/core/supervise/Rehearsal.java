@@ -15,8 +15,8 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Counsel;
-import org.failoverdashboard.core.plan.Ending;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverEnd;
 import org.failoverdashboard.core.plan.Ledger;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.plan.Progress;
@@ -80,7 +80,7 @@ final class Rehearsal {
   }
 
   /** Ends as a failover would end whose every step succeeds. */
-  static Ending of(Electorate electorate, Together together, Time time)
+  static FailoverEnd of(Electorate electorate, Together together, Time time)
       throws InterruptedException {
     Servers servers = new PretendedServers(electorate);
     return failover(claim(electorate, null), servers, together, time)
@@ -88,7 +88,7 @@ final class Rehearsal {
   }
 
   /** Rehearses a switchover to that standby. */
-  static Ending of(Electorate electorate, Node target, Together together, Time time)
+  static FailoverEnd of(Electorate electorate, Node target, Together together, Time time)
       throws InterruptedException {
     Claim claim = claim(electorate, target.id());
     Servers servers = new PretendedServers(electorate);

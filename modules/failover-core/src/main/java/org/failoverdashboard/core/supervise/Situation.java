@@ -304,7 +304,7 @@ public final class Situation {
   void testify(ClusterObserved seen) {
     NodeId promoted = promoting.get(seen.observations().cluster().id());
     if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
-      votes(Promoted.seen(watching, seen, promoted));
+      votes(PromotedNode.seen(watching, seen, promoted));
     }
   }
 

@@ -12,10 +12,10 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.plan.Ending;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverEnd;
+import org.failoverdashboard.core.plan.FailoverReport;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.plan.Report;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
@@ -237,14 +237,14 @@ final class SupervisedCluster {
   }
 
   /** A switchover begins that somebody ordered. */
-  OpenIncident ordered(Ordered ordered, Decision decision, Claim claim) {
+  OpenIncident ordered(PlacedOrder ordered, Decision decision, Claim claim) {
     return ordered(ordered, decision, claim.incident(), claim.electorate().cluster());
   }
 
   /**
    * @param of the cluster as it was decided on
    */
-  OpenIncident ordered(Ordered ordered, Decision decision, UUID id, Cluster of) {
+  OpenIncident ordered(PlacedOrder ordered, Decision decision, UUID id, Cluster of) {
     String primary = Optional.ofNullable(of.primary()).flatMap(of::node).map(Node::name).orElse("");
     OptionalLong now = OptionalLong.of(means.time().nanoTime());
     OpenIncident open = resumed(id, primary, now);
@@ -270,7 +270,7 @@ final class SupervisedCluster {
   }
 
   /** Something was ordered and may not be done. */
-  void refused(Ordered ordered, Decision decision) {
+  void refused(PlacedOrder ordered, Decision decision) {
     means
         .journal()
         .write(
@@ -374,20 +374,22 @@ final class SupervisedCluster {
 
   @FunctionalInterface
   interface Course {
-    Ending of(Failover failover) throws InterruptedException;
+    FailoverEnd of(Failover failover) throws InterruptedException;
   }
 
-  Ending carryOut(Claim claim, OpenIncident open, Course course) throws InterruptedException {
-    String name = claim.electorate().cluster().name();
-    Report report = open.report(name, claim.term());
-    Ending ending = course.of(means.failover(spared(claim), report, counsel));
-    ended(open, ending);
-    return ending;
+  /** The failover of that claim, which tells its steps to that incident; see {@link #ended}. */
+  Failover failover(Claim claim, OpenIncident open) {
+    FailoverReport report = open.report(claim.electorate().cluster().name(), claim.term());
+    return means.failover(spared(claim), report, counsel);
+  }
+
+  void carryOut(Claim claim, OpenIncident open, Course course) throws InterruptedException {
+    ended(open, course.of(failover(claim, open)));
   }
 
   @FunctionalInterface
   interface SwitchoverCourse {
-    Ending of(Switchover switchover) throws InterruptedException;
+    FailoverEnd of(Switchover switchover) throws InterruptedException;
   }
 
   void switchOver(Claim claim, OpenIncident open, SwitchoverCourse course)
@@ -400,12 +402,12 @@ final class SupervisedCluster {
             .orElseThrow();
     SwitchoverReport report = open.report(of.name(), claim.term());
     switch (course.of(means.switchover(spared(claim), target, report, counsel))) {
-      case Ending.Completed _, Ending.Abandoned _ -> {
+      case FailoverEnd.Completed _, FailoverEnd.Abandoned _ -> {
         // No cool-down follows on what was planned.
         situation.failoverAbandoned(cluster);
         completed();
       }
-      case Ending.Suspended suspended -> {
+      case FailoverEnd.Suspended suspended -> {
         leave();
         undoing = suspended.undoing() == null ? undoing : new Undoing(claim, suspended.undoing());
         hesitation.begin();
@@ -431,20 +433,21 @@ final class SupervisedCluster {
     return claim.sparing(situation.beingReplaced(cluster)).closing(situation.closed());
   }
 
-  private void ended(OpenIncident open, Ending ending) {
-    switch (ending) {
-      case Ending.Completed _ -> {
+  /** Its failover has ended, or stands still. */
+  void ended(OpenIncident open, FailoverEnd end) {
+    switch (end) {
+      case FailoverEnd.Completed _ -> {
         situation.failoverCompleted(cluster);
         hesitation.end();
         completed();
       }
-      case Ending.Abandoned abandoned -> {
+      case FailoverEnd.Abandoned abandoned -> {
         situation.failoverAbandoned(cluster);
         hesitation.beginLongest();
         open.blocked(abandoned.rule(), abandoned.reason(), Map.of());
         keep(open);
       }
-      case Ending.Suspended suspended -> {
+      case FailoverEnd.Suspended suspended -> {
         leave();
         hesitation.begin();
         open.blocked("suspended", suspended.reason(), Map.of());

@@ -14,9 +14,9 @@ final class FailedPromotionTest extends DeadPrimary {
   void whenThePromotedServerDiesTheNextOneIsPromotedInTheSameTerm() throws InterruptedException {
     world.afterIntent = () -> world.server("beta").down = world.promotions.isEmpty();
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("gamma")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
     assertThat(world.published).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
   }
@@ -27,9 +27,9 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").position = 1010;
     world.afterIntent = () -> world.server("beta").down = true;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.promotions).isEmpty();
   }
 
@@ -41,7 +41,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
     assertThat(failover().carryOn(Progress.NONE))
         .isInstanceOfSatisfying(
-            Ending.Suspended.class,
+            FailoverEnd.Suspended.class,
             waits ->
                 assertThat(waits.reason())
                     .startsWith("beta refuses connections; should beta be gone, "));
@@ -59,7 +59,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(2));
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
     assertThat(world.promotions).containsExactly("beta", "gamma");
   }
 
@@ -69,14 +69,14 @@ final class FailedPromotionTest extends DeadPrimary {
     world.onCall("promote beta", () -> gammaFollowedBetaThatDied(2));
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
   }
 
   @Test
   void whoFollowedAnotherIsNot() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Suspended.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.promotions).containsExactly("beta");
   }
 
@@ -97,9 +97,9 @@ final class FailedPromotionTest extends DeadPrimary {
           ofFour.server("gamma").timeline = 2;
         });
 
-    Ending ending = failover(four, ofFour).carryOn(Progress.NONE);
+    FailoverEnd end = failover(four, ofFour).carryOn(Progress.NONE);
 
-    assertThat(ending).isEqualTo(new Ending.Completed(four.node("delta")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(four.node("delta")));
     assertThat(ofFour.server("gamma").upstream).isEmpty();
   }
 
@@ -120,9 +120,9 @@ final class FailedPromotionTest extends DeadPrimary {
           ofFour.server("gamma").receivesFrom = four.node("beta").replicationAddress();
         });
 
-    Ending ending = failover(four, ofFour).carryOn(Progress.NONE);
+    FailoverEnd end = failover(four, ofFour).carryOn(Progress.NONE);
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(ofFour.promotions).containsExactly("beta");
   }
 
@@ -132,7 +132,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").heldUp = true;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
 
     assertThat(world.log)
         .containsSubsequence(
@@ -156,7 +156,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.onCall("promote beta", () -> world.server("beta").timeline = 2);
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
 
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").fenced).isTrue();
@@ -175,7 +175,7 @@ final class FailedPromotionTest extends DeadPrimary {
                 () -> world.onCall("promote beta", () -> world.server("beta").heldUp = false)));
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
   }
 
   @Test
@@ -186,7 +186,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.onCall("promote beta", () -> world.server("gamma").position = 1010);
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("gamma")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
   }
 
   @Test
@@ -195,7 +195,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.server("beta").position = 1010;
     cluster.synchronous("").maxLossBytes(1_000);
 
-    assertThat(failover().carryOn(Progress.NONE)).isEqualTo(new Ending.Suspended("it is held up"));
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new FailoverEnd.Suspended("it is held up"));
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.server("beta").fenced).isFalse();
@@ -210,7 +211,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Suspended("it is held up; alpha is back instead"));
+        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha is back instead"));
 
     assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -234,7 +235,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
     Claim claim = claim(cluster).knowing(false);
     Failover failover = new Failover(claim, world, world, world, world, world, time, PATIENCE);
-    assertThat(failover.carryOn(world.progress(claim))).isInstanceOf(Ending.Suspended.class);
+    assertThat(failover.carryOn(world.progress(claim))).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.server("alpha").fenced).isEqualTo(ordered);
   }
@@ -246,7 +247,7 @@ final class FailedPromotionTest extends DeadPrimary {
     world.onCall("fence beta", () -> world.server("beta").heldUp = false);
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
     assertThat(world.promotions).containsExactly("beta");
   }
 
@@ -263,7 +264,8 @@ final class FailedPromotionTest extends DeadPrimary {
 
     assertThat(failover().carryOn(Progress.NONE))
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("competing-histories"));
+            FailoverEnd.Abandoned.class,
+            it -> assertThat(it.rule()).isEqualTo("competing-histories"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }

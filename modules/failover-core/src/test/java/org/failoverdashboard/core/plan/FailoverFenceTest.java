@@ -17,7 +17,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("beta").upstream = "";
 
     assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isInstanceOf(Ending.Completed.class);
+        .isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log).containsSubsequence("fence alpha", "promote beta");
   }
@@ -36,7 +36,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -52,7 +52,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -71,7 +71,7 @@ final class FailoverFenceTest extends DeadPrimary {
             new UUID(0, 7), new UUID(0, 8), 8, cluster.electorate(), 1, cluster.node("beta").id());
 
     Failover failover = new Failover(switchover, world, world, world, world, world, time, PATIENCE);
-    assertThat(failover.carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover.carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("record [PROMOTE, REPOINT, PROVE]", "fence alpha", "promote beta");
@@ -86,7 +86,7 @@ final class FailoverFenceTest extends DeadPrimary {
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isInstanceOf(Ending.Completed.class);
+        .isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
   }
@@ -99,7 +99,8 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("gamma").down = true;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Suspended("the old primary may be fenced, and it does not answer"));
+        .isEqualTo(
+            new FailoverEnd.Suspended("the old primary may be fenced, and it does not answer"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
 
@@ -111,9 +112,9 @@ final class FailoverFenceTest extends DeadPrimary {
     Progress begun = world.progress(claim(cluster));
 
     assertThat(failover().giveUp(begun, "proof-lost", "nobody knows"))
-        .isEqualTo(new Ending.Suspended("not every standby has its upstream back"));
+        .isEqualTo(new FailoverEnd.Suspended("not every standby has its upstream back"));
     assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
-        .isInstanceOf(Ending.Abandoned.class);
+        .isInstanceOf(FailoverEnd.Abandoned.class);
   }
 
   @Test
@@ -121,14 +122,14 @@ final class FailoverFenceTest extends DeadPrimary {
     world.databaseDown = true;
 
     assertThat(failover().giveUp(Progress.NONE, "primary-back", "it is back"))
-        .isEqualTo(new Ending.Suspended("the control database is down"));
+        .isEqualTo(new FailoverEnd.Suspended("the control database is down"));
   }
 
   @Test
   void refusalIsProofThatTheOldPrimaryAcknowledgesNothing() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .contains("fenced: alpha refuses connections")
@@ -140,7 +141,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void theQuorumDoesNotFenceThoseWhoDoNotWaitForIt() throws InterruptedException {
     cluster.exempt("ROLE app").maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: these do not wait for a standby: ROLE app")
@@ -152,7 +153,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void whoWaitsForLessThanADiskIsFencedToo() throws InterruptedException {
     cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log).noneMatch(said -> said.startsWith("not fenced"));
   }
@@ -162,7 +163,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log).anyMatch(said -> said.startsWith("fenced: alpha was made read-only"));
   }
@@ -174,7 +175,7 @@ final class FailoverFenceTest extends DeadPrimary {
     cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
     world.server("alpha").down = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("alpha").fenced).isTrue();
     assertThat(world.log)
@@ -186,7 +187,7 @@ final class FailoverFenceTest extends DeadPrimary {
   void fencingIsNotToldWhereNothingProvesIt() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .contains("not fenced: commits wait for no standby")
@@ -198,9 +199,9 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("alpha").down = false;
     world.server("gamma").down = true;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isInstanceOf(Ending.Abandoned.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Abandoned.class);
     assertThat(world.log)
         .containsSubsequence("fence alpha", "record [RESTORE, LIFT]", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -211,13 +212,14 @@ final class FailoverFenceTest extends DeadPrimary {
       throws InterruptedException {
     world.intents.add("FENCE alpha");
 
-    Ending ending = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    FailoverEnd end =
+        failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
 
     world.server("alpha").down = false;
     world.server("alpha").fenced = true;
-    ending = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
-    assertThat(ending).isInstanceOf(Ending.Abandoned.class);
+    end = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    assertThat(end).isInstanceOf(FailoverEnd.Abandoned.class);
     assertThat(world.server("alpha").fenced).isFalse();
   }
 }

@@ -18,9 +18,9 @@ final class FailoverTest extends DeadPrimary {
   void theFurthestStandbyIsPromotedAndTheOthersFollowIt() throws InterruptedException {
     world.server("gamma").position = 1010;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("gamma")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
     assertThat(world.published).isEqualTo("gamma");
     assertThat(world.promotions).containsExactly("gamma");
     assertThat(world.server("beta").upstream).isEqualTo("host=gamma");
@@ -37,9 +37,9 @@ final class FailoverTest extends DeadPrimary {
 
   @Test
   void thePhasesAreToldInTheirOrder() throws InterruptedException {
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isInstanceOf(Ending.Completed.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Completed.class);
     assertThat(world.log)
         .containsSubsequence(
             "record CUT",
@@ -62,11 +62,11 @@ final class FailoverTest extends DeadPrimary {
   void whenNobodyMayBePromotedEveryUpstreamIsGivenBack() throws InterruptedException {
     world.server("gamma").down = true;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending)
+    assertThat(end)
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("loss-not-allowed"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
     assertThat(world.state).isEqualTo("ABANDONED");
@@ -91,7 +91,7 @@ final class FailoverTest extends DeadPrimary {
   void aNodeInMaintenanceIsNeitherCutNorRepointed() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
   }
@@ -105,10 +105,10 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").database = ofThisDatabase ? "db" : "another";
     cluster.maxLossBytes(1);
 
-    Ending ending = failover().begin(Failover.ask(cluster.electorate(), world, world));
+    FailoverEnd end = failover().begin(Failover.ask(cluster.electorate(), world, world));
 
-    assertThat(ending)
-        .isInstanceOf(ofThisDatabase ? Ending.Abandoned.class : Ending.Completed.class);
+    assertThat(end)
+        .isInstanceOf(ofThisDatabase ? FailoverEnd.Abandoned.class : FailoverEnd.Completed.class);
     if (ofThisDatabase) {
       assertThat(world.log).containsExactly("record ABANDONED");
     }
@@ -119,9 +119,9 @@ final class FailoverTest extends DeadPrimary {
   void whatStandbysStreamFromIsAskedOnceAndOfNoneInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
-    Ending ending = failover().begin(Failover.ask(cluster.electorate(), world, world));
+    FailoverEnd end = failover().begin(Failover.ask(cluster.electorate(), world, world));
 
-    assertThat(ending).isInstanceOf(Ending.Completed.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Completed.class);
     assertThat(world.asked).containsExactly("beta");
   }
 
@@ -133,7 +133,7 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").position = 2_000;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
 
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.log).contains("failed CUT gamma").doesNotContain("cut gamma", "follow gamma");
@@ -147,7 +147,7 @@ final class FailoverTest extends DeadPrimary {
     world.promoting = cluster.node("beta").id();
 
     assertThat(failover().carryOn(world.progress(claim(cluster))))
-        .isEqualTo(new Ending.Completed(cluster.node("beta")));
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
     assertThat(world.server("gamma").upstream).isEqualTo("host=elsewhere");
     assertThat(world.log).contains("failed REPOINT gamma");
   }
@@ -160,7 +160,7 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").upstream = "host=elsewhere";
 
     assertThat(failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back"))
-        .isInstanceOf(Ending.Abandoned.class);
+        .isInstanceOf(FailoverEnd.Abandoned.class);
 
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.server("gamma").upstream).isEqualTo("host=elsewhere");
@@ -175,7 +175,7 @@ final class FailoverTest extends DeadPrimary {
 
     assertThat(failover().carryOn(world.progress(claim(cluster))))
         .isInstanceOfSatisfying(
-            Ending.Suspended.class,
+            FailoverEnd.Suspended.class,
             it -> assertThat(it.reason()).contains("beta holds another database than alpha"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.published).isNull();
@@ -205,7 +205,7 @@ final class FailoverTest extends DeadPrimary {
     world.server("gamma").heldUpBy =
         Recovery.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h").heldUpBy();
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "awaiting beta", "published beta", "prove beta");
@@ -216,9 +216,9 @@ final class FailoverTest extends DeadPrimary {
       throws InterruptedException {
     world.standbysAcknowledge = false;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
     assertThat(world.log)
         .containsSubsequence(
             "prove beta", "prove beta locally", "awaiting beta", "published beta", "prove beta")
@@ -229,7 +229,7 @@ final class FailoverTest extends DeadPrimary {
   void aWriteThatOnlyTheServerItselfHoldsIsNotAcknowledged() throws InterruptedException {
     world.acknowledged = Servers.Proof.LOCAL;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta", "prove beta locally", "awaiting beta")
@@ -242,7 +242,7 @@ final class FailoverTest extends DeadPrimary {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.local = Servers.Proof.ACKNOWLEDGED;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "writable beta", "streaming again")
@@ -254,7 +254,7 @@ final class FailoverTest extends DeadPrimary {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(

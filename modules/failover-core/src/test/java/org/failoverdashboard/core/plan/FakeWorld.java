@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It checks by itself, at every effect, that the effect's intent is recorded.
  */
-class FakeWorld implements Servers, Ledger, Together, Report, Counsel {
+class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   /** The leader's process ends here. */
   static final class LeaderDied extends RuntimeException {
     private static final long serialVersionUID = 1;

@@ -12,7 +12,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void intentsThatAreOlderThanASecondAreRecordedAgain() throws InterruptedException {
     world.afterIntent = () -> time.sleep(PATIENCE.intent());
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log).containsSubsequence("record [PROMOTE]", "promote beta");
   }
@@ -23,7 +23,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("alpha").down = false;
     world.afterIntent = () -> time.sleep(PATIENCE.intent().minusNanos(1));
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log).doesNotContain("record [PROMOTE]");
   }
@@ -32,7 +32,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void whoNoLongerLeadsDoesNothing() throws InterruptedException {
     world.leading = false;
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Suspended.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -42,9 +42,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void anIntentThatTookTooLongToRecordIsNotActedOn() throws InterruptedException {
     time.step = PATIENCE.intent();
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
   }
 
@@ -53,9 +53,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("beta").upstream = "host=gamma";
     world.promoting = cluster.node("beta").id();
 
-    Ending ending = failover().carryOn(world.progress(claim(cluster)));
+    FailoverEnd end = failover().carryOn(world.progress(claim(cluster)));
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.promotions).isEmpty();
   }
 
@@ -64,9 +64,10 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.server("beta").upstream = "";
     world.kept.put(cluster.node("beta").id(), "host=alpha");
 
-    Ending ending = failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
+    FailoverEnd end =
+        failover().giveUp(world.progress(claim(cluster)), "primary-back", "it is back");
 
-    assertThat(ending).isEqualTo(new Ending.Abandoned("primary-back", "it is back"));
+    assertThat(end).isEqualTo(new FailoverEnd.Abandoned("primary-back", "it is back"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
   }
 
@@ -77,9 +78,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.standbysAcknowledge = false;
 
-    Ending ending = failover().carryOn(Progress.NONE);
+    FailoverEnd end = failover().carryOn(Progress.NONE);
 
-    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
     assertThat(world.published).isEqualTo("beta");
     assertThat(world.log)
         .containsSubsequence("prove beta locally", "record AWAITS STANDBY", "awaiting beta")
@@ -88,7 +89,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   @Test
   void withoutProofACutQuorumIsEnoughToGoOn() throws InterruptedException {
-    assertThat(failover().carryOnUnproved(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOnUnproved(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
   }
 
   @Test
@@ -97,7 +98,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
     assertThat(failover().carryOnUnproved(Progress.NONE))
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -110,7 +111,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
     assertThat(failover().carryOnUnproved(Progress.NONE))
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("proof-lost"));
     assertThat(world.promotions).isEmpty();
   }
 
@@ -119,7 +120,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
     world.objection = new Veto("paused", "the cluster is paused", "resume it");
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new Ending.Abandoned("vetoed", "the cluster is paused"));
+        .isEqualTo(new FailoverEnd.Abandoned("vetoed", "the cluster is paused"));
     assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
   }
@@ -133,7 +134,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
           world.leading = false;
         };
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Suspended.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.log).doesNotContain("promote beta", "follow gamma");
@@ -144,7 +145,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   void whoWasPausedAndStillLeadsRecordsTheIntentAgain() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
-    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
@@ -194,9 +195,9 @@ final class InterruptedFailoverTest extends DeadPrimary {
       diesOn(interrupted);
       interrupted.diesBeforeCall = Integer.MAX_VALUE;
 
-      Ending ending = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+      FailoverEnd end = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
 
-      assertThat(ending).as("died before call %d", death).isInstanceOf(Ending.Completed.class);
+      assertThat(end).as("died before call %d", death).isInstanceOf(FailoverEnd.Completed.class);
       assertThat(interrupted.promotions).as("died before call %d", death).containsExactly("beta");
       assertThat(interrupted.server("gamma").upstream).isEqualTo("host=beta");
     }
@@ -214,23 +215,23 @@ final class InterruptedFailoverTest extends DeadPrimary {
       interrupted.databaseDown = true;
       int promotedBefore = interrupted.promotions.size();
 
-      Ending ending = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
+      FailoverEnd end = failover(interrupted).carryOn(interrupted.progress(claim(cluster)));
 
-      assertThat(ending).as("lost before call %d", loss).isInstanceOf(Ending.Suspended.class);
+      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverEnd.Suspended.class);
       assertThat(interrupted.promotions).hasSize(promotedBefore);
     }
   }
 
   private int callsOfAWholeFailover() throws InterruptedException {
     FakeWorld whole = new FakeWorld(cluster);
-    assertThat(failover(whole).carryOn(Progress.NONE)).isInstanceOf(Ending.Completed.class);
+    assertThat(failover(whole).carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
     return whole.calls;
   }
 
   private void diesOn(FakeWorld interrupted) throws InterruptedException {
     try {
-      Ending ending = failover(interrupted).carryOn(Progress.NONE);
-      throw new AssertionError("the leader outlived its death: " + ending);
+      FailoverEnd end = failover(interrupted).carryOn(Progress.NONE);
+      throw new AssertionError("the leader outlived its death: " + end);
     } catch (FakeWorld.LeaderDied died) {
       assertThat(interrupted.state).isEqualTo("RUNNING");
     }

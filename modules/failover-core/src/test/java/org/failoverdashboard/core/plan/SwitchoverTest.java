@@ -14,9 +14,9 @@ class SwitchoverTest {
 
   @Test
   void theTargetBecomesThePrimaryAndTheOthersFollowIt() throws InterruptedException {
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending).isEqualTo(new Ending.Completed(cluster.node("beta")));
+    assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
     assertThat(world.published).isEqualTo("beta");
     assertThat(world.promotions).containsExactly("beta");
     assertThat(world.server("gamma").upstream).isEqualTo("host=beta");
@@ -26,7 +26,7 @@ class SwitchoverTest {
 
   @Test
   void theStepsComeInTheirOrder() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence(
@@ -50,11 +50,11 @@ class SwitchoverTest {
   void aTargetThatDoesNotCatchUpGivesThePrimaryItsWritabilityBack() throws InterruptedException {
     world.targetStuck = true;
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
+    assertThat(end)
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
     assertRestored(world, "");
     assertThat(world.log).contains("released alpha", "failed QUIESCE beta");
     assertThat(world.told).contains("RELEASE [alpha]");
@@ -64,10 +64,10 @@ class SwitchoverTest {
   void whereWritersCannotBeTakenAwayNothingIsSwitchedOver() throws InterruptedException {
     world.writersStay = true;
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
-        .isEqualTo(new Ending.Abandoned("not-quiesced", "sessions are left on alpha"));
+    assertThat(end)
+        .isEqualTo(new FailoverEnd.Abandoned("not-quiesced", "sessions are left on alpha"));
     assertRestored(world, "");
     assertThat(world.log).doesNotContain("catch up beta");
   }
@@ -78,10 +78,10 @@ class SwitchoverTest {
     world.onCall(
         "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersStay = true));
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
-        .isEqualTo(new Ending.Abandoned("not-quiesced", "sessions are left on alpha"));
+    assertThat(end)
+        .isEqualTo(new FailoverEnd.Abandoned("not-quiesced", "sessions are left on alpha"));
     assertRestored(world, "");
     assertThat(world.log).contains("quiesced alpha").doesNotContain("catch up beta");
   }
@@ -90,11 +90,11 @@ class SwitchoverTest {
   void aTargetThatWasCutTooEarlyIsNotPromoted() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").position -= 1_000);
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
+    assertThat(end)
         .isEqualTo(
-            new Ending.Abandoned(
+            new FailoverEnd.Abandoned(
                 "target-lost",
                 "beta was cut with WAL up to 0/00000028, and that of alpha ends at 0/00000410"));
     assertThat(world.promotions).isEmpty();
@@ -106,7 +106,7 @@ class SwitchoverTest {
     world.insists = true;
 
     assertThat(switchover(world).begin())
-        .isEqualTo(new Ending.Abandoned("target-lost", "somebody goes on writing on alpha"));
+        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "somebody goes on writing on alpha"));
 
     assertRestored(world, "");
   }
@@ -116,7 +116,8 @@ class SwitchoverTest {
     world.onCall("cut beta", () -> world.server("beta").timeline = 2);
 
     assertThat(switchover(world).begin())
-        .isEqualTo(new Ending.Abandoned("target-lost", "beta is on timeline 2, and alpha on 1"));
+        .isEqualTo(
+            new FailoverEnd.Abandoned("target-lost", "beta is on timeline 2, and alpha on 1"));
 
     assertThat(world.promotions).isEmpty();
   }
@@ -126,11 +127,11 @@ class SwitchoverTest {
   void aTargetThatDiesBeforeTheCutEndsTheSwitchoverAtOnce() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("beta").down = true);
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
+    assertThat(end)
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-behind"));
     assertRestored(world, "");
     assertThat(world.log).contains("restore gamma").doesNotContain("restore beta");
   }
@@ -139,9 +140,9 @@ class SwitchoverTest {
   void aTargetThatDoesNotAnswerIsNotWaitedFor() throws InterruptedException {
     world.server("beta").down = true;
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending).isEqualTo(new Ending.Abandoned("target-lost", "beta refuses connections"));
+    assertThat(end).isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta refuses connections"));
     assertThat(world.log).doesNotContain("quiesce alpha");
     assertThat(world.alphaTakesWrites()).isTrue();
   }
@@ -149,7 +150,7 @@ class SwitchoverTest {
   /** A primary that nobody writes to still writes WAL of its own. */
   @Test
   void theEndIsReadWhenTheOthersGetNoMoreOfIt() throws InterruptedException {
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
         .containsSubsequence("cut gamma", "quiesce alpha", "catch up beta", "cut beta");
@@ -161,7 +162,7 @@ class SwitchoverTest {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.busyWithItself = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.server("gamma").position).isLessThanOrEqualTo(world.fork);
     assertThat(world.log).containsSubsequence("end senders of alpha", "quiesce alpha", "cut beta");
@@ -172,9 +173,9 @@ class SwitchoverTest {
       throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").down = true);
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.alphaTakesWrites()).isTrue();
     assertThat(world.server("gamma").upstream).isEqualTo("host=alpha");
     assertThat(world.promotions).isEmpty();
@@ -187,12 +188,12 @@ class SwitchoverTest {
     world.onCall("catch up beta", () -> world.server("alpha").down = true);
     world.targetStuck = true;
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertThat(world.state).isEqualTo("RUNNING");
     assertThat(failover(world).carryOn(world.progress(claim())))
-        .isInstanceOf(Ending.Completed.class);
+        .isInstanceOf(FailoverEnd.Completed.class);
     assertThat(world.promotions).hasSize(1);
   }
 
@@ -200,7 +201,7 @@ class SwitchoverTest {
   void whoDoesNotLeadTouchesNothing() throws InterruptedException {
     world.leading = false;
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertRestored(world, "");
   }
@@ -235,9 +236,9 @@ class SwitchoverTest {
       int promotedBefore = interrupted.promotions.size();
       boolean writable = interrupted.alphaTakesWrites();
 
-      Ending ending = switchover(interrupted).carryOn(interrupted.progress(claim()), null);
+      FailoverEnd end = switchover(interrupted).carryOn(interrupted.progress(claim()), null);
 
-      assertThat(ending).as("lost before call %d", loss).isInstanceOf(Ending.Suspended.class);
+      assertThat(end).as("lost before call %d", loss).isInstanceOf(FailoverEnd.Suspended.class);
       assertThat(interrupted.promotions).hasSize(promotedBefore);
       assertThat(interrupted.alphaTakesWrites()).isEqualTo(writable);
       interrupted.databaseDown = false;
@@ -250,7 +251,7 @@ class SwitchoverTest {
   void aPrimaryWithoutWritersDoesNotWaitForTheControlDatabase() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.state).isEqualTo("RUNNING");
     assertRestored(world, "");
@@ -271,7 +272,7 @@ class SwitchoverTest {
             cutOff.server("beta").silent = true;
           });
 
-      assertThat(switchover(cutOff).begin()).as(next).isInstanceOf(Ending.Suspended.class);
+      assertThat(switchover(cutOff).begin()).as(next).isInstanceOf(FailoverEnd.Suspended.class);
 
       assertThat(cutOff.alphaTakesWrites()).as(next).isTrue();
       assertThat(cutOff.server("gamma").upstream).as(next).isEqualTo("host=alpha");
@@ -291,7 +292,7 @@ class SwitchoverTest {
           world.server("beta").silent = true;
         });
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.alphaTakesWrites()).isFalse();
   }
@@ -303,7 +304,7 @@ class SwitchoverTest {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> world.databaseDown = true);
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertRestored(world, "");
     assertThat(world.log).containsOnlyOnce("catch up beta");
@@ -322,10 +323,10 @@ class SwitchoverTest {
     Failover failover =
         new Failover(claim(), world, world, world, world, world, time, Patience.DEFAULT);
 
-    Ending ending =
+    FailoverEnd end =
         new Switchover(claim(), cluster.node("beta"), world, world, failover, time).begin();
 
-    assertThat(ending).isInstanceOf(Ending.Suspended.class);
+    assertThat(end).isInstanceOf(FailoverEnd.Suspended.class);
     assertRestored(world, "");
     assertThat(world.log).contains("record [CUT]").doesNotContain("record [RELEASE]");
   }
@@ -350,7 +351,7 @@ class SwitchoverTest {
   void whoeverLeadsNoMoreGivesNothingBack() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.leading = false);
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Suspended.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
 
     assertThat(world.alphaTakesWrites()).isFalse();
     assertThat(world.log).doesNotContain("restore beta", "release alpha");
@@ -361,11 +362,11 @@ class SwitchoverTest {
   void aTargetThatWouldStayInRecoveryIsNotPromoted() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
 
-    Ending ending = switchover(world).begin();
+    FailoverEnd end = switchover(world).begin();
 
-    assertThat(ending)
+    assertThat(end)
         .isInstanceOfSatisfying(
-            Ending.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-held-up"));
+            FailoverEnd.Abandoned.class, it -> assertThat(it.rule()).isEqualTo("target-held-up"));
     assertRestored(world, "");
   }
 
@@ -374,12 +375,12 @@ class SwitchoverTest {
     world.server("beta").heldUpBy = "its restore_command is running";
     world.heldUpForAMoment = true;
 
-    assertThat(switchover(world).begin()).isInstanceOf(Ending.Completed.class);
+    assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
   }
 
   @FunctionalInterface
   private interface Run {
-    Ending run() throws InterruptedException;
+    FailoverEnd run() throws InterruptedException;
   }
 
   private static void dies(LivingWorld world, int beforeCall, Run run) throws InterruptedException {
@@ -394,8 +395,8 @@ class SwitchoverTest {
 
   private void endedWell(LivingWorld world, String when) throws InterruptedException {
     if (world.state.equals("RUNNING")) {
-      Ending ending = switchover(world).carryOn(world.progress(claim()), null);
-      assertThat(ending).as(when).isNotInstanceOf(Ending.Suspended.class);
+      FailoverEnd end = switchover(world).carryOn(world.progress(claim()), null);
+      assertThat(end).as(when).isNotInstanceOf(FailoverEnd.Suspended.class);
     }
     if (world.state.equals("COMPLETED")) {
       assertThat(world.promotions).as(when).containsExactly("beta");
@@ -417,7 +418,7 @@ class SwitchoverTest {
 
   private int callsOfAWholeSwitchover() throws InterruptedException {
     LivingWorld whole = new LivingWorld(cluster);
-    assertThat(switchover(whole).begin()).isInstanceOf(Ending.Completed.class);
+    assertThat(switchover(whole).begin()).isInstanceOf(FailoverEnd.Completed.class);
     return whole.calls;
   }
 

@@ -131,19 +131,26 @@ class ClusterSwitchoverRunTest implements Patroni {
         recorded == null
             ? null
             : new Begun(recorded, new UUID(0, 8), room.seen.node("alpha").id(), BEFORE);
-    Supervision supervision = new Supervision(room.seen.cluster().id(), means, room.situation());
-    supervision.carryOut(
-        new Ordered(
+    ClusterSupervisor supervisor =
+        new ClusterSupervisor(
+            room.seen.cluster().id(),
+            means,
+            room.situation(),
+            Preflight.NONE,
+            ClusterSupervisor.DecisionListener.UNHEARD,
+            FakeRoom.NO_BELL);
+    supervisor.carryOut(
+        new PlacedOrder(
             new UUID(0, 7),
             room.seen.cluster().id(),
-            Ordered.Kind.SWITCHOVER,
+            PlacedOrder.Kind.SWITCHOVER,
             null,
             Set.of(),
             Actor.person("admin"),
             "why",
             false,
             new ClusterSwitchover(WEST, begun, late)));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.servers.log).isEmpty();
   }
 

@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 
 class CorrectionsTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
-  private final Supervision supervision = room.supervision();
+  private final ClusterSupervisor supervisor = room.supervisor();
 
   @Test
   void whoTakesWritesIsPublished() throws InterruptedException {
     room.seen.published(null);
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("adopt");
     DomainEvent told = room.told.getFirst();
@@ -34,10 +34,10 @@ class CorrectionsTest {
   @Test
   void whoWasPromotedByHandIsPublishedAsPartOfTheIncident() throws InterruptedException {
     room.seen = TestCluster.dead().paused();
-    supervision.consider();
+    supervisor.consider();
 
     room.seen = TestCluster.dead().writes("beta", 1100, 2);
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("adopt");
     assertThat(room.told.getLast().type()).isEqualTo("cluster.primary_adopted");
@@ -49,7 +49,7 @@ class CorrectionsTest {
     room.seen.published(null);
     room.records.own = 2;
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told).isEmpty();
   }
@@ -58,7 +58,7 @@ class CorrectionsTest {
   void whatCouldNotBePublishedIsTriedAgainLater() throws InterruptedException {
     room.seen.published(null);
     room.records.down.add("adopt");
-    supervision.consider();
+    supervisor.consider();
     room.records.down.clear();
 
     assertDoneAfter(Duration.ofSeconds(1), room.records.log, "adopt");
@@ -68,7 +68,7 @@ class CorrectionsTest {
   void aStrayThatWasFencedIsToldAndLookedAt() throws InterruptedException {
     stray();
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).containsExactly("fence alpha");
     DomainEvent told = room.told.getFirst();
@@ -83,12 +83,12 @@ class CorrectionsTest {
   void aStrayThatCouldNotBeFencedIsTriedLaterAndLaterUntilItIs() throws InterruptedException {
     stray();
     room.servers.failing.add("fence alpha");
-    supervision.consider();
+    supervisor.consider();
     room.servers.failing.clear();
     assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
 
     room.servers.failing.add("fence alpha");
-    supervision.consider();
+    supervisor.consider();
     room.servers.failing.clear();
     assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
   }
@@ -98,7 +98,7 @@ class CorrectionsTest {
     stray();
     room.records.afterRecord = () -> room.passes(Duration.ofSeconds(1));
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -108,7 +108,7 @@ class CorrectionsTest {
     stray();
     room.records.afterRecord = () -> room.passes(Duration.ofSeconds(1).minusNanos(1));
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).containsExactly("fence alpha");
   }
@@ -119,7 +119,7 @@ class CorrectionsTest {
       throws InterruptedException {
     quiesced();
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("adopt");
     assertThat(room.servers.log).containsExactly("release alpha");
@@ -132,13 +132,14 @@ class CorrectionsTest {
   void aPrimaryThatNothingShowsToBeQuiescedByThisInstallationIsLeftToTheOther()
       throws InterruptedException {
     quiesced();
-    Supervision holdsNothing =
-        new Supervision(
+    ClusterSupervisor holdsNothing =
+        new ClusterSupervisor(
             room.seen.cluster().id(),
             room.means(),
             room.situation(),
             new HoldsNothing(),
-            Considered.UNHEARD);
+            ClusterSupervisor.DecisionListener.UNHEARD,
+            FakeRoom.NO_BELL);
 
     holdsNothing.consider();
     assertThat(room.records.log).isEmpty();
@@ -171,7 +172,7 @@ class CorrectionsTest {
     quiesced();
     room.onLook = () -> room.seen = TestCluster.healthy();
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).isEmpty();
     assertThat(room.servers.log).isEmpty();
@@ -181,12 +182,12 @@ class CorrectionsTest {
   void aPrimaryThatDoesNotTakeThemBackIsTriedLaterUntilItDoes() throws InterruptedException {
     quiesced();
     room.servers.failing.add("release alpha");
-    supervision.consider();
+    supervisor.consider();
     room.servers.failing.clear();
     assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "release alpha");
 
     room.servers.failing.add("release alpha");
-    supervision.consider();
+    supervisor.consider();
     room.servers.failing.clear();
     assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "release alpha");
   }
@@ -197,7 +198,7 @@ class CorrectionsTest {
     Situation situation = room.situation();
     situation.failoverBegan(room.seen.cluster().id());
 
-    room.supervision(situation).consider();
+    room.supervisor(situation).consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -207,7 +208,7 @@ class CorrectionsTest {
     quiesced();
     room.records.down.add("adopt");
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
     room.records.down.clear();
@@ -218,10 +219,10 @@ class CorrectionsTest {
   void norWherePeopleForbidIt() throws InterruptedException {
     quiesced();
     room.seen.paused();
-    supervision.consider();
+    supervisor.consider();
     quiesced();
     room.seen.maintenance("alpha");
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -231,7 +232,7 @@ class CorrectionsTest {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -251,10 +252,10 @@ class CorrectionsTest {
       throws InterruptedException {
     log.clear();
     room.passes(pause.minusNanos(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(log).as("1 ns before %s", pause).isEmpty();
     room.passes(Duration.ofNanos(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(log).as("after %s", pause).containsExactly(what);
   }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
-import org.failoverdashboard.core.supervise.Supervision.Next;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.junit.jupiter.api.Test;
@@ -21,18 +21,18 @@ import org.junit.jupiter.api.Test;
 class FailoverRunTest {
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
   private final Situation situation = room.situation();
-  private final Supervision supervision = room.supervision(situation);
+  private final ClusterSupervisor supervisor = room.supervisor(situation);
 
   @Test
   void whileItRunsNobodyElseOfThisObserverBeginsWithIt() throws InterruptedException {
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
         what -> {
-          offered.add(supervision.carryOn(Objects.requireNonNull(room.records.claimed)));
+          offered.add(supervisor.carryOn(Objects.requireNonNull(room.records.claimed)));
           assertThat(running()).isTrue();
         };
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(offered).isNotEmpty().containsOnly(false);
     assertThat(running()).isFalse();
@@ -43,7 +43,7 @@ class FailoverRunTest {
   void aNodeThatACommandWorksOnIsLeftAlone() throws InterruptedException {
     situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).noneMatch(what -> what.endsWith(" beta"));
   }
@@ -56,14 +56,14 @@ class FailoverRunTest {
     situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
     room.nanos = now;
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).contains("cut beta");
   }
 
   @Test
   void afterOneThatWasCompletedTheClusterCoolsDown() throws InterruptedException {
-    supervision.consider();
+    supervisor.consider();
     room.passes(Duration.ofSeconds(3));
 
     assertThat(situation.glance(room.observed()).circumstances().sinceLastFailover())
@@ -73,7 +73,7 @@ class FailoverRunTest {
   @Test
   void oneThatWasGivenUpIsToldKeptAndNotBegunAgainSoon() throws InterruptedException {
     room.servers.onCall = what -> room.seen.paused();
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("abandoned");
     assertThat(room.toldTypes()).endsWith("incident.blocked");
     assertThat(room.records.open).hasSize(1);
@@ -88,17 +88,17 @@ class FailoverRunTest {
   void oneThatWasSuspendedIsToldAndMayBeCarriedOn() throws InterruptedException {
     room.records.down.add("intend [CUT]");
 
-    supervision.consider();
+    supervisor.consider();
 
     DomainEvent blocked = room.told.getLast();
     assertThat(blocked.payload()).containsEntry("rule", "suspended");
     assertThat(running()).as("until it is carried on").isTrue();
     room.records.down.clear();
-    assertThat(supervision.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
-    supervision.consider();
+    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
+    supervisor.consider();
     assertThat(room.records.log).as("too soon").doesNotContain("completed");
     room.passes(Duration.ofSeconds(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("completed");
     assertThat(room.told.stream().filter(event -> event.type().equals("incident.suspected")))
         .as("by the same incident")
@@ -113,15 +113,15 @@ class FailoverRunTest {
   @Test
   void afterOneThatEndedWellNothingIsPutOffForLong() throws InterruptedException {
     room.records.down.add("intend [CUT]");
-    supervision.consider();
+    supervisor.consider();
     room.records.down.clear();
     room.passes(Duration.ofSeconds(1));
-    supervision.carryOn(Objects.requireNonNull(room.records.claimed));
-    supervision.consider();
+    supervisor.carryOn(Objects.requireNonNull(room.records.claimed));
+    supervisor.consider();
     assertThat(room.records.log).contains("completed");
 
     room.passes(Duration.ofMinutes(2));
-    supervision.failed();
+    supervisor.failed();
 
     assertTriedAgainAfter(Duration.ofSeconds(1));
   }
@@ -132,17 +132,17 @@ class FailoverRunTest {
         what -> {
           throw new IllegalStateException("a mistake");
         };
-    assertThatThrownBy(supervision::consider).hasMessage("a mistake");
+    assertThatThrownBy(supervisor::consider).hasMessage("a mistake");
 
-    supervision.failed();
+    supervisor.failed();
 
-    assertThat(supervision.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
+    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
   }
 
   @Test
   void oneThatCouldNotBeClaimedIsToldAndTriedAgainLater() throws InterruptedException {
     room.records.down.add("claim");
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.told.getLast().payload()).containsEntry("rule", "no-claim");
     assertThat(room.records.open).hasSize(1);
 
@@ -152,7 +152,7 @@ class FailoverRunTest {
 
   @Test
   void anErrorIsNotRepeatedAtOnce() throws InterruptedException {
-    supervision.failed();
+    supervisor.failed();
 
     assertTriedAgainAfter(Duration.ofSeconds(1));
   }
@@ -161,7 +161,7 @@ class FailoverRunTest {
   void noCoolDownFollowsOnASwitchover() throws InterruptedException {
     orderSwitchover();
 
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.records.log).contains("completed");
     assertThat(running()).isFalse();
@@ -173,9 +173,9 @@ class FailoverRunTest {
     orderSwitchover();
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
-        what -> offered.add(supervision.carryOn(Objects.requireNonNull(room.records.claimed)));
+        what -> offered.add(supervisor.carryOn(Objects.requireNonNull(room.records.claimed)));
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(offered).isNotEmpty().containsOnly(false);
   }
@@ -183,11 +183,11 @@ class FailoverRunTest {
   @Test
   void whatHappensAfterASwitchoverIsAnotherIncident() throws InterruptedException {
     orderSwitchover();
-    supervision.consider();
+    supervisor.consider();
     DomainEvent ordered = told("incident.ordered");
 
     room.seen = TestCluster.dead().paused();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(told("incident.suspected").incident()).isNotEqualTo(ordered.incident());
   }
@@ -199,7 +199,7 @@ class FailoverRunTest {
     room.servers.onCall =
         what -> room.passes(Duration.ofMillis(what.equals("quiesce alpha") ? 100 : 0));
 
-    supervision.consider();
+    supervisor.consider();
 
     DomainEvent told = told("incident.ordered");
     assertThat(told.actor()).isEqualTo(Actor.person("admin"));
@@ -223,26 +223,26 @@ class FailoverRunTest {
     orderSwitchover();
     room.records.down.add("intend [QUIESCE, RESTORE, RELEASE]");
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told.getLast().payload()).containsEntry("rule", "suspended");
     room.records.down.clear();
-    assertThat(supervision.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
-    supervision.consider();
+    assertThat(supervisor.carryOn(Objects.requireNonNull(room.records.claimed))).isTrue();
+    supervisor.consider();
     assertThat(room.records.log).as("too soon").doesNotContain("abandoned");
     room.passes(Duration.ofSeconds(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("abandoned");
   }
 
   private void orderSwitchover() {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
-    supervision.carryOut(
-        new Ordered(
+    supervisor.carryOut(
+        new PlacedOrder(
             new UUID(0, 7),
             room.seen.cluster().id(),
-            Ordered.Kind.SWITCHOVER,
+            PlacedOrder.Kind.SWITCHOVER,
             room.seen.node("gamma").id(),
             Set.of(),
             Actor.person("admin"),
@@ -252,10 +252,10 @@ class FailoverRunTest {
   private void assertTriedAgainAfter(Duration pause) throws InterruptedException {
     room.records.log.clear();
     room.passes(pause.minusNanos(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).as("1 ns before %s", pause).isEmpty();
     room.passes(Duration.ofNanos(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).as("after %s", pause).startsWith("claim");
   }
 

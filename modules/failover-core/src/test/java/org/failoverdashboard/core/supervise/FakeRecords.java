@@ -30,7 +30,7 @@ final class FakeRecords implements Records, Electors, Leadership {
   final Map<UUID, ToldIncident> open = new LinkedHashMap<>();
   final List<Vote> otherVotes = new ArrayList<>();
   final Set<String> down = new HashSet<>();
-  final List<Ordered> ordered = new ArrayList<>();
+  final List<PlacedOrder> ordered = new ArrayList<>();
   final List<Claim> running = new ArrayList<>();
   final List<Leftover> leftovers = new ArrayList<>();
   final Map<ClusterId, NodeId> promoting = new HashMap<>();
@@ -97,12 +97,12 @@ final class FakeRecords implements Records, Electors, Leadership {
   }
 
   @Override
-  public List<Ordered> ordered() {
+  public List<PlacedOrder> ordered() {
     return ordered;
   }
 
   @Override
-  public void handToPatroni(Ordered ordered, UUID incident, long token) throws LedgerException {
+  public void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException {
     recorded("hand to Patroni", token);
   }
 
@@ -113,13 +113,13 @@ final class FakeRecords implements Records, Electors, Leadership {
 
   /** The step that is recorded is the one that it goes on from. */
   @Override
-  public void intend(Ordered order, ClusterSwitchover.Begun next, long token)
+  public void intend(PlacedOrder order, ClusterSwitchover.Begun next, long token)
       throws LedgerException {
     recorded("intend " + next.step(), token);
   }
 
   @Override
-  public void answer(Ordered ordered, Decision decision, long token) throws LedgerException {
+  public void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException {
     boolean done = decision.outcome() != Outcome.REFUSE && decision.outcome() != Outcome.NOTHING;
     recorded((done ? "carry out " : "refuse ") + decision.rule(), token);
   }

@@ -36,6 +36,18 @@ import org.jspecify.annotations.Nullable;
 
 /** What one supervision sees, acts with and tells, in memory; it sees what its test says. */
 final class FakeRoom implements Watching, Together, ControlDatabase, Time {
+  /** Tests have a supervisor consider by themselves. */
+  static final ClusterSupervisor.Bell NO_BELL =
+      new ClusterSupervisor.Bell() {
+        @Override
+        public void ring() {}
+
+        @Override
+        public void await() {
+          throw new UnsupportedOperationException("nobody would ring");
+        }
+      };
+
   final FakeRecords records = new FakeRecords();
   final FakeServers servers = new FakeServers();
   final List<DomainEvent> told = new ArrayList<>();
@@ -89,12 +101,18 @@ final class FakeRoom implements Watching, Together, ControlDatabase, Time {
     return situation;
   }
 
-  Supervision supervision() {
-    return supervision(situation());
+  ClusterSupervisor supervisor() {
+    return supervisor(situation());
   }
 
-  Supervision supervision(Situation situation) {
-    return new Supervision(seen.cluster().id(), means(), situation);
+  ClusterSupervisor supervisor(Situation situation) {
+    return new ClusterSupervisor(
+        seen.cluster().id(),
+        means(),
+        situation,
+        Preflight.NONE,
+        ClusterSupervisor.DecisionListener.UNHEARD,
+        NO_BELL);
   }
 
   void passes(Duration time) {

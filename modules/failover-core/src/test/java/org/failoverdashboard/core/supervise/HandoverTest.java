@@ -131,11 +131,11 @@ class HandoverTest {
         });
   }
 
-  private Ordered order() {
-    return new Ordered(
+  private PlacedOrder order() {
+    return new PlacedOrder(
         new UUID(0, 7),
         cluster,
-        Ordered.Kind.SWITCHOVER,
+        PlacedOrder.Kind.SWITCHOVER,
         null,
         Set.of(),
         Actor.person("admin"),

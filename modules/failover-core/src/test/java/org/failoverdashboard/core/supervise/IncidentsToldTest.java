@@ -26,7 +26,7 @@ class IncidentsToldTest {
 
   @Test
   void aFailoverIsToldWithEveryFigure() throws InterruptedException {
-    room.supervision().consider();
+    room.supervisor().consider();
 
     DomainEvent suspected = only("incident.suspected");
     assertThat(suspected.at())
@@ -61,7 +61,7 @@ class IncidentsToldTest {
                 .receivesNothing("beta", 1000)
                 .receivesNothing("gamma", 1000));
 
-    unwaited.supervision().consider();
+    unwaited.supervisor().consider();
 
     String loss = "except to those who do not wait for a standby: ROLE app";
     assertThat(unwaited.told)
@@ -82,7 +82,7 @@ class IncidentsToldTest {
     room.seen.synchronous("").maxLossBytes(1000);
     room.seen.writes("alpha", 1000).refusesForLong("alpha");
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(only("incident.promoted").payload())
         .doesNotContainKey("loss_bytes")
@@ -94,7 +94,7 @@ class IncidentsToldTest {
   void theDecisionIsToldWithAllThatLedThere() throws InterruptedException {
     room.seen.neverPromote("gamma");
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     DomainEvent confirmed = only("incident.confirmed");
     assertThat(confirmed.actor()).isEqualTo(Actor.rule("primary-dead"));
@@ -120,7 +120,7 @@ class IncidentsToldTest {
   void everyStepIsToldWithItsNodes() throws InterruptedException {
     room.servers.failing.add("follow gamma");
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(steps("failover.step_intended"))
         .contains("CUT [beta, gamma]", "PROMOTE [beta]", "REPOINT [gamma]", "PUBLISH [beta]");
@@ -142,7 +142,7 @@ class IncidentsToldTest {
     room.seen = dead("").maxLossBytes(10_000);
     room.servers.failing.add("fence alpha");
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(only("incident.not_fenced").reason())
         .startsWith("the old primary may still acknowledge writes: ");
@@ -153,7 +153,7 @@ class IncidentsToldTest {
   void whereNoOtherStandbyIsLeftToFollowThatIsSaid() throws InterruptedException {
     room.seen = dead("").maxLossBytes(10_000).maintenance("gamma");
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(only("incident.streaming_again").reason())
         .isEqualTo("there is no other standby to follow");
@@ -164,7 +164,7 @@ class IncidentsToldTest {
     room.seen = dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(only("incident.awaiting_standby").payload()).containsEntry("node", "beta");
     assertThat(room.toldTypes()).doesNotContain("incident.writable", "incident.streaming_again");
@@ -175,13 +175,13 @@ class IncidentsToldTest {
       throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.consider();
+    supervisor.consider();
     room.passes(Duration.ofSeconds(1));
-    supervision.consider();
+    supervisor.consider();
     room.diagnosed = Diagnosis.Kind.DEGRADED;
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes())
         .containsExactly("incident.suspected", "incident.blocked", "incident.recovered");
@@ -194,14 +194,14 @@ class IncidentsToldTest {
   void aPrimaryThatIsLostWhileItsCommitsWaitIsToldAsSuch() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     room.passes(Duration.ofSeconds(1));
-    supervision.consider();
+    supervisor.consider();
 
     room.seen = TestCluster.healthy().refusesForLong("alpha");
     room.diagnosed = Diagnosis.Kind.PRIMARY_SUSPECTED;
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told)
         .filteredOn(event -> event.type().equals("incident.blocked"))
@@ -214,15 +214,15 @@ class IncidentsToldTest {
   void whatAFailoverLeftWaitingIsNoIncidentOfItsOwn() throws InterruptedException {
     room.seen = dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     int told = room.told.size();
 
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
-    supervision.consider();
+    supervisor.consider();
     room.passes(Duration.ofSeconds(1));
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told).hasSize(told);
   }
@@ -230,11 +230,11 @@ class IncidentsToldTest {
   @Test
   void whatElseForbidsItByNowIsTold() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.seen = TestCluster.dead().maintenance("alpha");
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told.getLast().reason()).isEqualTo("the primary is in maintenance");
   }
@@ -242,10 +242,10 @@ class IncidentsToldTest {
   @Test
   void whyNothingIsDoneIsToldOnceAndKept() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.consider();
-    supervision.consider();
+    supervisor.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.blocked");
     DomainEvent blocked = only("incident.blocked");
@@ -265,7 +265,7 @@ class IncidentsToldTest {
   void whoDoesNotLeadLeavesItToTheOneThatDoes() throws InterruptedException {
     room.records.own = 2;
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.told).isEmpty();
   }
@@ -275,7 +275,7 @@ class IncidentsToldTest {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.blocked");
     assertThat(room.records.open).as("nobody could end it there").isEmpty();
@@ -285,11 +285,11 @@ class IncidentsToldTest {
   void whatWasToldWithoutTheControlDatabaseIsEndedByWhoeverToldIt() throws InterruptedException {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes())
         .containsExactly("incident.suspected", "incident.blocked", "incident.recovered");
@@ -303,15 +303,15 @@ class IncidentsToldTest {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.database = State.READY;
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.open).as("should this observer not live").hasSize(1);
 
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.toldTypes()).containsOnlyOnce("incident.recovered");
     assertThat(room.records.open).isEmpty();
   }
@@ -320,12 +320,12 @@ class IncidentsToldTest {
   void aLeaderThatCouldNotRecordItEndsItThoughItLeadsNoLonger() throws InterruptedException {
     room.seen.paused();
     room.records.down.add("opened");
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.records.own = 2;
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes()).endsWith("incident.recovered");
   }
@@ -333,14 +333,14 @@ class IncidentsToldTest {
   @Test
   void aHiccupIsNotTold() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     long since =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
 
     room.nanos = since + Duration.ofMillis(250).toNanos() - 1;
-    supervision.consider();
+    supervisor.consider();
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.told).isEmpty();
   }
@@ -348,27 +348,27 @@ class IncidentsToldTest {
   @Test
   void noRefusalIsToldOfAHiccup() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     long since =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
 
     room.nanos = since + Duration.ofMillis(250).toNanos() - 1;
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.told).isEmpty();
 
     room.nanos++;
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.blocked");
   }
 
   @Test
   void aPrimaryThatIsBackWithoutAllItsStandbysEndsTheIncident() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.seen = TestCluster.healthy().refuses("gamma");
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes()).endsWith("incident.recovered");
   }
@@ -376,13 +376,13 @@ class IncidentsToldTest {
   @Test
   void whatWasToldHereGoesBeforeWhatOthersTold() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
-    supervision.inherit(new ToldIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha"));
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
+    supervisor.inherit(new ToldIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha"));
+    supervisor.consider();
 
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(only("incident.recovered").incident())
         .isEqualTo(only("incident.suspected").incident());
@@ -392,15 +392,15 @@ class IncidentsToldTest {
   void whatAFailoverEndedIsNotToldToHaveRecoveredWhoeverReadOfItMeanwhile()
       throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     ToldIncident readMeanwhile = room.records.open().getFirst();
 
     room.seen = dead("").maxLossBytes(10_000);
-    supervision.consider();
-    supervision.inherit(readMeanwhile);
+    supervisor.consider();
+    supervisor.inherit(readMeanwhile);
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes())
         .contains("incident.confirmed")
@@ -411,12 +411,12 @@ class IncidentsToldTest {
   @Test
   void whatLastsAQuarterOfASecondIsTold() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     long since =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
 
     room.nanos = since + Duration.ofMillis(250).toNanos();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.toldTypes()).containsExactly("incident.suspected");
   }
@@ -425,27 +425,27 @@ class IncidentsToldTest {
   void whatCouldNotBeKeptIsKeptLater() throws InterruptedException {
     room.seen.paused();
     room.records.down.add("opened");
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     assertThat(room.records.open).isEmpty();
 
     room.records.down.clear();
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.open).hasSize(1);
   }
 
   @Test
   void whatCouldNotBeEndedIsEndedLaterAndToldOnce() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     room.seen = TestCluster.healthy();
     room.records.down.add("ended");
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.open).hasSize(1);
 
     room.records.down.clear();
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.open).isEmpty();
     assertThat(room.toldTypes()).containsOnlyOnce("incident.recovered");
   }
@@ -453,11 +453,11 @@ class IncidentsToldTest {
   @Test
   void aFailoverEndsTheIncidentThatWasKept() throws InterruptedException {
     room.seen.paused();
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
 
     room.seen = TestCluster.dead();
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.open).isEmpty();
     assertThat(room.told)
@@ -467,11 +467,11 @@ class IncidentsToldTest {
 
   @Test
   void aSecondLossIsAnotherIncident() throws InterruptedException {
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     DomainEvent first = room.told.getFirst();
 
-    supervision.consider();
+    supervisor.consider();
 
     DomainEvent blocked = only("incident.blocked");
     assertThat(blocked.reason()).startsWith("the last failover ended less than ");
@@ -482,11 +482,11 @@ class IncidentsToldTest {
   /** Whoever waited for the end of the cool-down would wait in vain. */
   @Test
   void whatForbidsItAfterTheCoolDownTooIsToldAtOnce() throws InterruptedException {
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     room.seen = dead("");
 
-    supervision.consider();
+    supervisor.consider();
 
     DomainEvent blocked = only("incident.blocked");
     assertThat(blocked.payload())

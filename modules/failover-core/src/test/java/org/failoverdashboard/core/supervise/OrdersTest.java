@@ -15,8 +15,8 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.supervise.Ordered.Kind;
-import org.failoverdashboard.core.supervise.Supervision.Next;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
+import org.failoverdashboard.core.supervise.PlacedOrder.Kind;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.FailureKind;
@@ -105,16 +105,17 @@ class OrdersTest {
             return new Readiness(Instant.EPOCH, 0, "alpha", false, List.of(finding));
           }
         };
-    Supervision supervision =
-        new Supervision(
+    ClusterSupervisor supervisor =
+        new ClusterSupervisor(
             room.seen.cluster().id(),
             room.means(),
             room.situation(),
             preflight,
-            Considered.UNHEARD);
+            ClusterSupervisor.DecisionListener.UNHEARD,
+            FakeRoom.NO_BELL);
 
-    supervision.carryOut(ordered(Kind.SWITCHOVER, "gamma", Set.of(), false));
-    supervision.consider();
+    supervisor.carryOut(ordered(Kind.SWITCHOVER, "gamma", Set.of(), false));
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
     assertThat(room.servers.log).isEmpty();
@@ -180,7 +181,7 @@ class OrdersTest {
   void automaticFailoverWaitsForNobody() throws InterruptedException {
     room.seen = deadAndCanLoseData();
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.records.log).contains("claim", "completed");
   }
@@ -191,9 +192,9 @@ class OrdersTest {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
 
-    Supervision supervision = room.supervision();
-    supervision.carryOn(interrupted());
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(interrupted());
+    supervisor.consider();
 
     assertThat(room.servers.log).containsExactly("release alpha");
     assertThat(room.records.log).contains("abandoned").doesNotContain("publish gamma");
@@ -206,9 +207,9 @@ class OrdersTest {
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
     room.records.progress = new Progress(room.seen.node("gamma").id(), false, Map.of());
 
-    Supervision supervision = room.supervision();
-    supervision.carryOn(interrupted());
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(interrupted());
+    supervisor.consider();
 
     assertThat(room.servers.log).contains("promote gamma").doesNotContain("release alpha");
     assertThat(room.records.log).contains("publish gamma", "completed");
@@ -243,9 +244,9 @@ class OrdersTest {
             .readOnly("alpha", 1000, 1)
             .refuses("beta");
 
-    Supervision supervision = room.supervision();
-    supervision.carryOut(ordered(Kind.ADOPT, "alpha", Set.of(), false));
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOut(ordered(Kind.ADOPT, "alpha", Set.of(), false));
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("adopt", "carry out adoption-ordered");
     assertThat(room.servers.log).containsExactly("lift alpha");
@@ -311,16 +312,16 @@ class OrdersTest {
           }
         };
     room.servers.failing.add("await '' instead of 'ANY 1 (*)' alpha");
-    Supervision supervision = room.supervision();
-    Ordered ordered = ordered(Kind.COMMIT_ALONE, "gamma", Set.of(), false);
+    ClusterSupervisor supervisor = room.supervisor();
+    PlacedOrder ordered = ordered(Kind.COMMIT_ALONE, "gamma", Set.of(), false);
 
-    supervision.carryOut(ordered);
-    supervision.consider();
+    supervisor.carryOut(ordered);
+    supervisor.consider();
     assertThat(room.records.log).isEmpty();
     room.servers.failing.clear();
     room.passes(Duration.ofSeconds(5));
-    supervision.carryOut(ordered);
-    supervision.consider();
+    supervisor.carryOut(ordered);
+    supervisor.consider();
 
     assertThat(room.records.log).containsExactly("carry out lone-commits-ordered");
     assertThat(room.told.stream().filter(told -> told.type().equals("cluster.commits_alone")))
@@ -348,13 +349,13 @@ class OrdersTest {
 
   private Next carryOut(Kind kind, Set<String> lifts, boolean approved)
       throws InterruptedException {
-    Supervision supervision = room.supervision();
-    supervision.carryOut(ordered(kind, "gamma", lifts, approved));
-    return supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOut(ordered(kind, "gamma", lifts, approved));
+    return supervisor.consider();
   }
 
-  private Ordered ordered(Kind kind, String target, Set<String> lifts, boolean approved) {
-    return new Ordered(
+  private PlacedOrder ordered(Kind kind, String target, Set<String> lifts, boolean approved) {
+    return new PlacedOrder(
         new UUID(0, 7),
         room.seen.cluster().id(),
         kind,

@@ -58,10 +58,10 @@ class PatroniRunTest implements Patroni {
     return answer;
   }
 
-  private void order(Ordered.Kind kind) throws InterruptedException {
-    Supervision supervision = supervision();
-    supervision.carryOut(
-        new Ordered(
+  private void order(PlacedOrder.Kind kind) throws InterruptedException {
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.carryOut(
+        new PlacedOrder(
             new UUID(0, 7),
             room.seen.cluster().id(),
             kind,
@@ -69,11 +69,11 @@ class PatroniRunTest implements Patroni {
             Set.of(),
             Actor.person("admin"),
             "why"));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.servers.log).isEmpty();
   }
 
-  private Supervision supervision() {
+  private ClusterSupervisor supervisor() {
     Means means =
         new Means(
             room,
@@ -85,7 +85,13 @@ class PatroniRunTest implements Patroni {
             room,
             Patience.DEFAULT,
             this);
-    return new Supervision(room.seen.cluster().id(), means, room.situation());
+    return new ClusterSupervisor(
+        room.seen.cluster().id(),
+        means,
+        room.situation(),
+        Preflight.NONE,
+        ClusterSupervisor.DecisionListener.UNHEARD,
+        FakeRoom.NO_BELL);
   }
 
   /** Its region was lost, and people promoted the standby cluster meanwhile. */
@@ -112,7 +118,7 @@ class PatroniRunTest implements Patroni {
     room.fleet.add(
         new ClusterObserved(new ClusterObservations(named, other.nodes()), here.diagnosis()));
 
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.records.log.contains("withdraw")).isEqualTo(writes);
   }
@@ -130,7 +136,7 @@ class PatroniRunTest implements Patroni {
   void aSwitchoverIsToldByWhatTheServersShow() throws InterruptedException {
     onOrder = this::betaLeads;
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(asked).containsExactly("SWITCH_OVER from alpha to beta");
     assertThat(room.records.open).isEmpty();
@@ -151,7 +157,7 @@ class PatroniRunTest implements Patroni {
   void whoCannotRecordItDoesNotAsk() throws InterruptedException {
     room.records.changed = true;
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(asked).isEmpty();
   }
@@ -160,7 +166,7 @@ class PatroniRunTest implements Patroni {
   void whatPatroniRefusesIsToldInItsOwnWords() throws InterruptedException {
     answer = new Answer(false, false, "candidate name does not match with sync_standby");
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(room.records.log).contains("refuse patroni").doesNotContain("adopt");
     assertThat(room.told.getLast().type()).isEqualTo("incident.restored");
@@ -181,7 +187,7 @@ class PatroniRunTest implements Patroni {
                     .streams("alpha", 1100, 2, "gamma")
                     .streams("beta", 1100, 2, "gamma");
 
-    order(Ordered.Kind.FAILOVER);
+    order(PlacedOrder.Kind.FAILOVER);
 
     assertThat(room.records.log).containsSubsequence("hand to Patroni", "adopt", "refuse patroni");
   }
@@ -191,7 +197,7 @@ class PatroniRunTest implements Patroni {
     room.seen = TestCluster.healthy().writes("gamma", 900, 1);
     answer = new Answer(false, true, "no answer within 90 s");
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(asked).hasSize(1);
     assertThat(room.toldTypes()).contains("incident.ordered").doesNotContain("incident.writable");
@@ -202,7 +208,7 @@ class PatroniRunTest implements Patroni {
   void whatWasRecordedTooLongAgoIsNotAsked() throws InterruptedException {
     room.records.afterRecord = () -> room.passes(Patience.DEFAULT.intent());
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(asked).isEmpty();
     assertThat(room.records.log).contains("hand to Patroni", "refuse patroni");
@@ -215,7 +221,7 @@ class PatroniRunTest implements Patroni {
           throw new IllegalStateException("no such host");
         };
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(room.records.log).contains("refuse patroni");
     assertThat(room.told.getLast().reason()).contains("no such host");
@@ -232,7 +238,7 @@ class PatroniRunTest implements Patroni {
           }
         };
 
-    order(Ordered.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(room.records.log).contains("refuse patroni");
     assertThat(room.told.getLast().reason()).contains("nothing was heard of the request");
@@ -242,8 +248,8 @@ class PatroniRunTest implements Patroni {
   void whatItWouldRefuseIsNotAsked() throws InterruptedException {
     says = PatroniCluster.silent("nobody answers");
 
-    order(Ordered.Kind.SWITCHOVER);
-    order(Ordered.Kind.DRILL);
+    order(PlacedOrder.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.DRILL);
 
     assertThat(asked).isEmpty();
     assertThat(room.records.log).containsOnly("refuse patroni");
@@ -254,7 +260,7 @@ class PatroniRunTest implements Patroni {
   void aFailoverThatCanLoseRowsNeedsTheSecondPersonOfThePolicy() throws InterruptedException {
     room.seen = TestCluster.dead().approvalRequired();
 
-    order(Ordered.Kind.FAILOVER);
+    order(PlacedOrder.Kind.FAILOVER);
 
     assertThat(asked).isEmpty();
     assertThat(room.records.log).contains("refuse second-person");
@@ -267,7 +273,7 @@ class PatroniRunTest implements Patroni {
     answer = new Answer(false, true, "no answer within 90 s");
     onOrder = this::betaLeads;
 
-    order(Ordered.Kind.FAILOVER);
+    order(PlacedOrder.Kind.FAILOVER);
 
     assertThat(asked).containsExactly("FAIL_OVER from alpha to beta");
     assertThat(room.records.log)

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.core.plan.Ending;
+import org.failoverdashboard.core.plan.FailoverEnd;
 import org.failoverdashboard.regions.api.Node;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +14,7 @@ class RehearsalTest {
   @Test
   void goesThroughAWholeFailover() throws InterruptedException {
     assertThat(Rehearsal.of(room.seen.electorate(), room, room))
-        .isInstanceOf(Ending.Completed.class);
+        .isInstanceOf(FailoverEnd.Completed.class);
   }
 
   @Test
@@ -23,14 +23,14 @@ class RehearsalTest {
     Node target = electorate.standbys().getLast();
 
     assertThat(Rehearsal.of(electorate, target, room, room))
-        .isEqualTo(new Ending.Completed(target));
+        .isEqualTo(new FailoverEnd.Completed(target));
   }
 
   @Test
   void touchesNeitherServersNorRecordsAndTellsNobody() throws InterruptedException {
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.rehearse();
+    supervisor.rehearse();
 
     assertThat(room.begun).as("a whole failover").isGreaterThan(3);
     assertThat(room.servers.log).isEmpty();
@@ -41,10 +41,10 @@ class RehearsalTest {
   @Test
   void whereNoPrimaryIsKnownNothingIsRehearsed() throws InterruptedException {
     room.seen.published(null);
-    Supervision supervision = room.supervision();
-    supervision.rehearse();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.rehearse();
     room.blind = true;
-    supervision.rehearse();
+    supervisor.rehearse();
 
     assertThat(room.begun).isZero();
   }

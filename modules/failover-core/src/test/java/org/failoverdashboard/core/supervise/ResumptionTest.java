@@ -12,7 +12,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.supervise.Supervision.Next;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.FailureKind;
 import org.failoverdashboard.regions.api.Actor;
@@ -121,17 +121,17 @@ class ResumptionTest {
   @Test
   void whatCannotBeToldYetIsAskedAndTriedAgain() throws InterruptedException {
     room.diagnosed = Kind.UNKNOWN;
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
-    assertThat(supervision.carryOn(claim)).isTrue();
+    assertThat(supervisor.carryOn(claim)).isTrue();
 
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
     assertThat(room.looked).containsExactly(List.of("beta", "gamma"));
     assertThat(room.slept).isEmpty();
-    assertThat(supervision.carryOn(claim)).as("it is at nothing").isTrue();
+    assertThat(supervisor.carryOn(claim)).as("it is at nothing").isTrue();
 
     room.diagnosed = Kind.PRIMARY_DEAD;
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
     assertThat(room.records.log).contains("completed");
   }
 
@@ -139,30 +139,30 @@ class ResumptionTest {
   void whatTheWitnessesCannotTellInTimeIsDecidedByTheQuorumOfThoseThatWereCut()
       throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    supervisor.consider();
     room.nanos += ASKED.toNanos() - 1;
-    assertThat(supervision.consider()).as("1 ns before").isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).as("1 ns before").isEqualTo(Next.AT_ONCE);
     assertThat(room.servers.log).isEmpty();
 
     room.nanos += 1;
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
     assertThat(room.records.log).contains("completed");
   }
 
   @Test
   void eachFailoverIsAskedAboutForItsOwnTime() throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    supervisor.consider();
     room.passes(ASKED);
     Claim one = room.claim();
-    supervision.carryOn(
+    supervisor.carryOn(
         new Claim(new UUID(0, 77), one.incident(), 9, one.electorate(), one.token()));
 
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
     assertThat(room.servers.log).isEmpty();
   }
 
@@ -170,12 +170,12 @@ class ResumptionTest {
   void whereNobodyWasCutTheWitnessesAreAskedAsLongAsItTakes() throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     room.records.progress = Progress.NONE;
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    supervisor.consider();
     room.passes(ASKED.multipliedBy(10));
 
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
     assertThat(room.servers.log).isEmpty();
   }
 
@@ -215,44 +215,44 @@ class ResumptionTest {
             .fails("alpha", FailureKind.TIMED_OUT)
             .cut("beta", 1000)
             .cut("gamma", 1000);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     long lost =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
-    supervision.carryOn(room.claim());
+    supervisor.carryOn(room.claim());
 
     room.nanos = lost + Duration.ofMillis(500).toNanos() - 1;
-    assertThat(supervision.consider()).as("1 ns before").isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).as("1 ns before").isEqualTo(Next.AT_ONCE);
     room.nanos = lost + Duration.ofMillis(500).toNanos();
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
   }
 
   @Test
   void whatIsNotKnownOfItIsToldAndAskedAgain() throws InterruptedException {
     room.records.down.add("progress");
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
-    supervision.carryOn(claim);
+    supervisor.carryOn(claim);
 
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.told.getLast().payload()).containsEntry("rule", "no-progress");
     assertThat(room.servers.log).isEmpty();
     room.records.down.clear();
-    assertThat(supervision.carryOn(claim)).isTrue();
-    supervision.consider();
+    assertThat(supervisor.carryOn(claim)).isTrue();
+    supervisor.consider();
     assertThat(room.records.log).contains("completed");
   }
 
   @Test
   void whileItIsCarriedOnNobodyElseOfThisObserverBeginsWithIt() throws InterruptedException {
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
     List<Boolean> offered = new ArrayList<>();
-    room.servers.onCall = what -> offered.add(supervision.carryOn(claim));
-    supervision.carryOn(claim);
+    room.servers.onCall = what -> offered.add(supervisor.carryOn(claim));
+    supervisor.carryOn(claim);
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(offered).isNotEmpty().containsOnly(false);
   }
@@ -289,16 +289,16 @@ class ResumptionTest {
   @EnumSource(names = {"PRIMARY_UNREACHABLE", "PRIMARY_REJECTING", "UNKNOWN"})
   void aSwitchoverWhosePrimaryIsNeitherThereNorDeadWaits(Kind kind) throws InterruptedException {
     room.diagnosed = kind;
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     Claim claim = switchover();
-    supervision.carryOn(claim);
+    supervisor.carryOn(claim);
 
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
 
     assertThat(room.servers.log).isEmpty();
-    assertThat(supervision.carryOn(claim)).as("it is at nothing").isTrue();
+    assertThat(supervisor.carryOn(claim)).as("it is at nothing").isTrue();
     room.diagnosed = Kind.PRIMARY_DEAD;
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("completed");
   }
 
@@ -415,11 +415,11 @@ class ResumptionTest {
     }
     room.records.progress =
         new Progress(room.seen.node("beta").id(), false, cut().upstreams(), true);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervision.carryOn(room.claim());
+    supervisor.carryOn(room.claim());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -551,10 +551,10 @@ class ResumptionTest {
 
   private void resumePromotionOf(String node, Claim claim) throws InterruptedException {
     room.records.progress = new Progress(room.seen.node(node).id(), false, cut().upstreams());
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervision.carryOn(claim);
-    supervision.consider();
+    supervisor.carryOn(claim);
+    supervisor.consider();
   }
 
   /** Otherwise nobody could publish the one that was promoted. */
@@ -590,12 +590,12 @@ class ResumptionTest {
     room.seen = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
     room.seen.receivesNothing("gamma", 1000);
     room.records.progress = Progress.NONE;
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
 
     for (int tries = 0; tries < 2; tries++) {
-      supervision.carryOn(claim);
-      supervision.consider();
+      supervisor.carryOn(claim);
+      supervisor.consider();
     }
 
     assertThat(room.streaming).as("told once").hasSize(2).allMatch(it -> it.contains("alpha"));
@@ -624,11 +624,11 @@ class ResumptionTest {
     room.seen = streams ? room.seen.readOnly("alpha", 1000, 1) : room.seen.cut("gamma", 1000);
     room.servers.down.clear();
     room.records.progress = new Progress(room.seen.node("gamma").id(), false, cut().upstreams());
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervision.carryOn(switchover());
+    supervisor.carryOn(switchover());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.looked).contains(List.of("alpha", "gamma"));
     assertThat(room.servers.log).contains("release alpha").doesNotContain("promote gamma");
@@ -642,11 +642,11 @@ class ResumptionTest {
     room.servers.down.clear();
     room.servers.down.add("gamma");
     room.records.progress = new Progress(room.seen.node("gamma").id(), false, cut().upstreams());
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     room.nanos = TestCluster.NOW - Duration.ofSeconds(1).toNanos();
-    supervision.carryOn(switchover());
+    supervisor.carryOn(switchover());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).contains("restore beta").doesNotContain("fence alpha");
   }
@@ -680,20 +680,20 @@ class ResumptionTest {
   void anOrderThatIsRefusedEndsNoFailover() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").refusesForLong("gamma");
     room.records.progress = new Progress(room.seen.node("gamma").id(), true, cut().upstreams());
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    supervision.carryOut(adopting("beta"));
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    supervisor.carryOut(adopting("beta"));
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).doesNotContain("abandoned");
   }
 
-  private Ordered adopting(String node) {
-    return new Ordered(
+  private PlacedOrder adopting(String node) {
+    return new PlacedOrder(
         new UUID(0, 9),
         room.seen.cluster().id(),
-        Ordered.Kind.ADOPT,
+        PlacedOrder.Kind.ADOPT,
         room.seen.node(node).id(),
         Set.of(),
         Actor.person("admin"),
@@ -712,16 +712,16 @@ class ResumptionTest {
     room.servers.down.clear();
     room.servers.down.add("gamma");
     room.records.progress = new Progress(room.seen.node("gamma").id(), true, cut().upstreams());
-    Supervision supervision = room.supervision();
-    Ordered adopt = adopting("alpha");
-    supervision.carryOn(switchover());
-    supervision.carryOut(adopt);
+    ClusterSupervisor supervisor = room.supervisor();
+    PlacedOrder adopt = adopting("alpha");
+    supervisor.carryOn(switchover());
+    supervisor.carryOut(adopt);
 
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("abandoned").doesNotContain("adopt");
     room.passes(Duration.ofSeconds(6));
-    supervision.carryOut(adopt);
-    supervision.consider();
+    supervisor.carryOut(adopt);
+    supervisor.consider();
 
     assertThat(room.records.log).containsSubsequence("adopt", "carry out adoption-ordered");
     assertThat(room.servers.log).contains("lift alpha").doesNotContain("promote gamma");
@@ -739,18 +739,18 @@ class ResumptionTest {
     for (int other = 1; other <= 3; other++) {
       room.fleet.add(Fleet.clusterLike(room.observed(), other));
     }
-    Supervision supervision = room.supervision(situation);
-    supervision.carryOn(room.claim());
+    ClusterSupervisor supervisor = room.supervisor(situation);
+    supervisor.carryOn(room.claim());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).contains(ending);
   }
 
   private Next resume(Claim claim) throws InterruptedException {
-    Supervision supervision = room.supervision();
-    supervision.carryOn(claim);
-    return supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(claim);
+    return supervisor.consider();
   }
 
   private Claim switchover() {

@@ -50,16 +50,21 @@ class WatchedOnlyTest implements Preflight {
     return new Readiness(Instant.EPOCH, 0, "alpha", true, List.of());
   }
 
-  private Supervision supervision() {
-    return new Supervision(
-        room.seen.cluster().id(), room.means(), room.situation(), this, Considered.UNHEARD);
+  private ClusterSupervisor supervisor() {
+    return new ClusterSupervisor(
+        room.seen.cluster().id(),
+        room.means(),
+        room.situation(),
+        this,
+        ClusterSupervisor.DecisionListener.UNHEARD,
+        FakeRoom.NO_BELL);
   }
 
   @Test
   void aDeadPrimaryIsNotReplaced() throws InterruptedException {
     room.seen = TestCluster.dead();
 
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.servers.log).isEmpty();
     assertThat(room.records.log).isEmpty();
@@ -71,11 +76,11 @@ class WatchedOnlyTest implements Preflight {
     room.seen = TestCluster.dead();
     room.servers.manager = "Patroni";
     before = Readiness.CLEAR;
-    Supervision supervision = supervision();
+    ClusterSupervisor supervisor = supervisor();
 
-    supervision.consider();
+    supervisor.consider();
     room.passes(Duration.ofMinutes(1));
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
     assertThat(room.records.log).containsOnlyOnce("claim", "abandoned");
@@ -85,10 +90,10 @@ class WatchedOnlyTest implements Preflight {
   @Test
   void aFailoverThatWasBegunBeforeEndsWithoutAStep() throws InterruptedException {
     room.records.progress = new Progress(room.seen.node("beta").id(), true, Map.of());
-    Supervision supervision = supervision();
-    supervision.carryOn(room.claim());
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.carryOn(room.claim());
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
     assertThat(room.records.log).containsExactly("abandoned");
@@ -98,18 +103,18 @@ class WatchedOnlyTest implements Preflight {
   void standbysThatWereLeftCutStaySo() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
 
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.servers.log).isEmpty();
   }
 
   @Test
   void monitoringIsToldToChangeNothingThereEither() throws InterruptedException {
-    supervision().consider();
+    supervisor().consider();
     assertThat(room.leftAlone).isFalse();
 
     lately = watchedOnly();
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.leftAlone).isTrue();
   }
@@ -118,7 +123,7 @@ class WatchedOnlyTest implements Preflight {
   void anOldPrimaryIsNotFenced() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
 
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -136,10 +141,10 @@ class WatchedOnlyTest implements Preflight {
             .writes("beta", 910, 2)
             .history("alpha", 1, "")
             .history("beta", 2, "1\t0/384\tno recovery target specified");
-    room.supervision().consider();
+    room.supervisor().consider();
     assertThat(room.records.log).doesNotContain("adopt");
 
-    supervision().consider();
+    supervisor().consider();
 
     assertThat(room.records.log).contains("adopt");
     assertThat(room.servers.log).isEmpty();
@@ -148,18 +153,18 @@ class WatchedOnlyTest implements Preflight {
   @Test
   void whoeverIsNamedThePrimaryIsPublishedAndNobodyIsFenced() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
-    Supervision supervision = supervision();
-    supervision.carryOut(
-        new Ordered(
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.carryOut(
+        new PlacedOrder(
             new UUID(0, 7),
             room.seen.cluster().id(),
-            Ordered.Kind.ADOPT,
+            PlacedOrder.Kind.ADOPT,
             room.seen.node("gamma").id(),
             Set.of(),
             Actor.person("admin"),
             "it is"));
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).contains("adopt");
     assertThat(room.servers.log).isEmpty();

@@ -11,7 +11,7 @@ import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.core.supervise.Considered;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.failover.domain.Troubles;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Allowance;
@@ -23,7 +23,7 @@ import org.failoverdashboard.regions.api.Time;
  * Records what the leading observer decides about one cluster in trouble, with everything that it
  * is decided from, so that the same can be decided again under another policy.
  */
-final class DecisionRecorder implements Considered {
+final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   static final String TYPE = "cluster.considered";
 
   private final Consumer<DomainEvent> listeners;

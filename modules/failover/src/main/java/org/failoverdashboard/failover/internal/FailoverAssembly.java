@@ -14,6 +14,7 @@ import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.readiness.Equipment;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FleetBrake;
 import org.failoverdashboard.core.supervise.Handover;
 import org.failoverdashboard.core.supervise.Journal;
@@ -23,12 +24,10 @@ import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.core.supervise.Rejoiner;
 import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessChanged;
@@ -204,7 +203,14 @@ public final class FailoverAssembly {
             given.threads(),
             given.time());
     this.senders = new Senders(given.connections(), given.threads());
-    this.supervisors = supervisors();
+    this.supervisors =
+        new Supervisors(
+            given.inventory(),
+            ledger,
+            lease,
+            new Handover(ledger, lease, situation),
+            this::supervisor,
+            given.threads());
     this.rejoiner = rejoiner();
     this.drills =
         new Drills(new LeasedStatements(given.database(), lease.holder()), lease, given.ids());
@@ -294,16 +300,9 @@ public final class FailoverAssembly {
         Map.of("rule", "term-lost", "term", known.term(), "node", primary));
   }
 
-  private Supervisors supervisors() {
-    return new Supervisors(
-        given.inventory(),
-        ledger,
-        lease,
-        new Handover(ledger, lease, situation),
-        cluster ->
-            new Supervision(cluster, means(cluster), situation, readiness, decisionRecorder()),
-        given.threads(),
-        given.time());
+  private ClusterSupervisor supervisor(ClusterId cluster, ClusterSupervisor.Bell bell) {
+    return new ClusterSupervisor(
+        cluster, means(cluster), situation, readiness, decisionRecorder(), bell);
   }
 
   private DecisionRecorder decisionRecorder() {
@@ -356,8 +355,8 @@ public final class FailoverAssembly {
     return readiness;
   }
 
-  /** Whether a failover could be recorded now. */
-  public FailoverCapability capability() {
+  /** They also say whether a failover could be recorded now. */
+  Supervisors supervisors() {
     return supervisors;
   }
 
@@ -458,7 +457,7 @@ public final class FailoverAssembly {
 
   /** Something was observed of a cluster; returns at once. */
   public void observed(ClusterObserved observed) {
-    supervisors.wake(observed.observations().cluster().id());
+    supervisors.wake(observed);
   }
 
   /** Clusters came, went, or changed. */

@@ -16,7 +16,6 @@ import org.failoverdashboard.failover.api.Appointments;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Authority;
 import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.failover.api.OrderService;
@@ -24,7 +23,6 @@ import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.monitoring.api.Watching;
@@ -86,11 +84,6 @@ class FailoverBeans {
     return failover;
   }
 
-  /** Not in an EJB: its container would take ten times as long as what is done here. */
-  static void observed(@Observes ClusterObserved observed, FailoverAssembly failover) {
-    failover.observed(observed);
-  }
-
   static void pausing(@Observes PauseOrdered ordered, FailoverAssembly failover)
       throws InterruptedException {
     failover.pausing(ordered);
@@ -110,8 +103,8 @@ class FailoverBeans {
 
   @Produces
   @Singleton
-  FailoverCapability capability(FailoverAssembly failover) {
-    return failover.capability();
+  Supervisors supervisors(FailoverAssembly failover) {
+    return failover.supervisors();
   }
 
   @Produces

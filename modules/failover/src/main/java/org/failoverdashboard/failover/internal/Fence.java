@@ -353,7 +353,7 @@ final class Fence {
     statements.addAll(AWAIT_TAKEN_UP);
     statements.add("select (%s), %s".formatted(last, TAKEN_UP));
     OptionalInt answer =
-        RoundTrip.last(
+        NodeSql.roundTrip(
             connection,
             row -> row.getBoolean(2) ? OptionalInt.of(row.getInt(1)) : OptionalInt.empty(),
             statements.toArray(String[]::new));
@@ -365,7 +365,7 @@ final class Fence {
 
   /** Fails where nobody can know what {@code ALTER SYSTEM} wrote. */
   static Settings settings(Connection connection) throws SQLException {
-    return RoundTrip.last(
+    return NodeSql.roundTrip(
         connection,
         row -> {
           if (row.getString(4) != null) {
@@ -417,7 +417,7 @@ final class Fence {
   }
 
   private static int endSessions(Connection connection) throws SQLException {
-    return RoundTrip.last(connection, row -> row.getInt(1), END_SESSIONS);
+    return NodeSql.roundTrip(connection, row -> row.getInt(1), END_SESSIONS);
   }
 
   /**

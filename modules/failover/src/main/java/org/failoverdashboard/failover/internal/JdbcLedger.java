@@ -23,7 +23,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.core.supervise.Records;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.regions.api.Cluster;
@@ -220,12 +220,12 @@ final class JdbcLedger implements Records {
   }
 
   @Override
-  public List<Ordered> ordered() throws LedgerException {
+  public List<PlacedOrder> ordered() throws LedgerException {
     return orders.waiting();
   }
 
   @Override
-  public void handToPatroni(Ordered ordered, UUID incident, long token) throws LedgerException {
+  public void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException {
     orders.handToPatroni(ordered, incident, token);
   }
 
@@ -235,13 +235,13 @@ final class JdbcLedger implements Records {
   }
 
   @Override
-  public void intend(Ordered ordered, ClusterSwitchover.Begun next, long token)
+  public void intend(PlacedOrder ordered, ClusterSwitchover.Begun next, long token)
       throws LedgerException {
     orders.intend(ordered, next, token);
   }
 
   @Override
-  public void answer(Ordered ordered, Decision decision, long token) throws LedgerException {
+  public void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException {
     orders.answer(ordered, decision, token);
   }
 

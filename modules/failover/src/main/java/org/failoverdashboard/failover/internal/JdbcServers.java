@@ -1,28 +1,138 @@
 package org.failoverdashboard.failover.internal;
 
+import static org.failoverdashboard.failover.internal.NodeSql.execute;
+import static org.failoverdashboard.failover.internal.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.NodeSql.text;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.failoverdashboard.core.api.Reading;
+import org.failoverdashboard.core.plan.RecoveryException;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.Recovery;
 import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.regions.api.Time;
 
-/** Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for. */
+/**
+ * Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for: promotes a standby
+ * and has it prove that it is the primary, and hands cuts to {@link Receivers}, fences to {@link
+ * Fence}.
+ */
 final class JdbcServers implements Servers {
+  /** Asking more often would take from a small machine what the promotion itself needs. */
+  private static final Duration POLL = Duration.ofMillis(3);
+
+  /**
+   * As {@code ALTER SYSTEM} wrote it last. A session takes up a reload between two statements of
+   * its own choice, so what is in force in it may be older than the cut, or change under the
+   * questions.
+   */
+  private static final String UPSTREAM =
+      """
+      coalesce((select setting from pg_file_settings
+                where name = 'primary_conninfo' and sourcefile like '%/postgresql.auto.conf'
+                order by seqno desc limit 1), current_setting('primary_conninfo'))\
+      """;
+
+  /** Nothing, where it has an upstream again. */
+  private static final String PROMOTE =
+      "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM + " = ''";
+
+  /** Waits for whoever synchronises logical slots. */
+  private static final String AWAITS_SLOT_SYNC = "/ReplicationSlotsyncShutdown";
+
+  /**
+   * A promotion waits for whoever synchronises logical slots, and before 17.10 and 18.4 he for the
+   * old primary's answer, for as long as TCP does (PostgreSQL's slotsync.c, {@code
+   * ShutDownSlotSync}). His process is a superuser's (signalfuncs.c, {@code pg_signal_backend});
+   * whoever called {@code pg_sync_replication_slots} has his own.
+   */
+  private static final String END_SLOT_SYNC =
+      """
+      if i % 5 = 0 then
+          if {startup} like '%{awaits}' then
+            perform pg_terminate_backend(pid) from pg_stat_activity
+            where backend_type = 'slotsync worker' and current_setting('is_superuser')::bool
+              or backend_type = 'client backend' and wait_event = 'LibpqwalreceiverReceive'
+                and {may};
+          end if;
+        end if;
+      """
+          .replace("{startup}", Recovery.STARTUP)
+          .replace("{awaits}", AWAITS_SLOT_SYNC)
+          .replace("{may}", Fence.MAY_BE_ENDED);
+
+  /**
+   * Replay waits for sessions that still need what it would remove, for ever if {@code
+   * max_standby_streaming_delay} says so, and a promotion waits for replay (PostgreSQL manual,
+   * 26.4.2), as does a standby's turn towards another primary. Whoever is in a transaction may be
+   * the one, and whoever does not tell (27.2.3, {@code disabled}). Ours ends as well: it is in one
+   * itself.
+   */
+  static final String END_CONFLICT =
+      """
+      if i % 10 = 0 then
+          if {startup} ~ '{conflict}' then
+            begin
+              perform pg_terminate_backend(pid) from pg_stat_activity
+              where backend_type = 'client backend' and usesysid is not null
+                and (xact_start is not null or state = 'disabled')
+                and application_name <> 'failover-dashboard'
+                and (current_setting('is_superuser')::bool
+                  or not exists (select from pg_roles where oid = usesysid and rolsuper));
+            exception when insufficient_privilege then null;
+            end;
+            enough := clock_timestamp();
+          end if;
+        end if\
+      """
+          .replace("{startup}", Recovery.STARTUP)
+          .replace("{conflict}", Recovery.CONFLICT);
+
+  private static final String AWAIT_END =
+      NodeSql.waitUntil("not pg_is_in_recovery()", END_SLOT_SYNC + END_CONFLICT);
+
+  private static final String PROMOTED =
+      """
+      select case when pg_is_in_recovery() then null else pg_current_wal_lsn()::text end,
+             case when pg_is_in_recovery() then null
+               else ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int end,
+             pg_is_in_recovery() and %s <> ''
+      """
+          .formatted(UPSTREAM);
+
+  private static final String RECOVERY =
+      """
+      select pg_last_wal_receive_lsn()::text, pg_last_wal_replay_lsn()::text, %s,
+             current_setting('recovery_min_apply_delay')
+      """
+          .formatted(Recovery.STARTUP);
+
+  /** A reload reaches a session within milliseconds. */
+  private static final Duration RELOAD = Duration.ofSeconds(2);
+
+  private static final String MESSAGE =
+      "select pg_logical_emit_message(true, 'failover-dashboard', 'takes writes')";
+
+  private final NodeSql sql;
   private final Receivers receivers;
-  private final Promoting promoting;
   private final Fence fence;
   private final Senders senders;
   private final Quiescence quiescence;
   private final Function<Node, Lsn> heldBefore;
+  private final Time time;
 
   JdbcServers(NodeConnections connections, Sightings sightings, Senders senders, Time time) {
     this(connections, sightings::gone, sightings::timeline, sightings::heldBefore, senders, time);
@@ -55,13 +165,18 @@ final class JdbcServers implements Servers {
       Function<Node, Lsn> heldBefore,
       Senders senders,
       Time time) {
-    NodeSql sql = new NodeSql(connections, gone);
+    this.sql = new NodeSql(connections, gone);
     this.receivers = new Receivers(sql, timelineSeen, time);
-    this.promoting = new Promoting(sql, receivers::takeSeenWritable, time);
+    this.time = time;
     this.fence = new Fence(sql);
     this.senders = senders;
     this.quiescence = new Quiescence(sql, new VirtualTogether(Thread.ofVirtual().factory()), time);
     this.heldBefore = heldBefore;
+  }
+
+  /** What they saw of a standby when they cut it spares its promotion a round trip. */
+  Receivers receivers() {
+    return receivers;
   }
 
   @Override
@@ -84,15 +199,100 @@ final class JdbcServers implements Servers {
     return receivers.settled(standby, patience).ofOneThatHeld(heldBefore.apply(standby));
   }
 
+  /**
+   * One round trip, when the promotion is as quick as it is. After the first nothing is changed any
+   * more: whoever was paused meanwhile may be wrong about who leads.
+   */
   @Override
   public Promoted promote(Node standby, Duration patience)
       throws ServerException, InterruptedException {
-    return promoting.promote(standby, patience);
+    if (!receivers.takeSeenWritable(standby)) {
+      // It was fenced or quiesced in an earlier life.
+      sql.on(standby, Fence::open);
+    }
+    Answer answer = sql.on(standby, connection -> promoted(connection, List.of(PROMOTE)));
+    long deadline = time.nanoTime() + patience.toNanos();
+    while (answer.timeline() == 0 && !answer.refused() && time.nanoTime() - deadline < 0) {
+      time.sleep(POLL);
+      answer = sql.on(standby, connection -> promoted(connection, List.of()));
+    }
+    if (answer.refused()) {
+      throw new ServerException(false, standby.name() + " has an upstream again: not promoted");
+    }
+    if (answer.timeline() == 0) {
+      throw new RecoveryException(
+          "%s is in recovery %d ms after it was told to leave it: %s"
+              .formatted(
+                  standby.name(),
+                  patience.toMillis(),
+                  sql.on(standby, JdbcServers::whatItWaitsFor)));
+    }
+    return new Promoted(answer.timeline(), answer.position());
   }
 
+  /** Timeline 0 while it is still in recovery. */
+  private record Answer(int timeline, Lsn position, boolean refused) {}
+
+  private static Answer promoted(Connection connection, List<String> first) throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> new Answer(row.getInt(2), lsn(row.getString(1)), row.getBoolean(3)),
+        first,
+        AWAIT_END,
+        PROMOTED);
+  }
+
+  private static String whatItWaitsFor(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(
+        connection,
+        row -> {
+          if (String.valueOf(row.getString(3)).endsWith(AWAITS_SLOT_SYNC)) {
+            return "its slot sync worker waits for the old primary; end it there as a superuser: "
+                + "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                + " WHERE backend_type = 'slotsync worker'";
+          }
+          Lsn received = lsn(row.getString(1));
+          Lsn replayed = lsn(row.getString(2));
+          String waits =
+              Recovery.of(received, replayed, row.getString(3), row.getString(4)).heldUpBy();
+          long left = received.bytesAheadOf(replayed);
+          return waits == null ? "it has %d bytes of WAL to replay".formatted(left) : waits;
+        },
+        RECOVERY);
+  }
+
+  /**
+   * A wait for synchronous standbys that was cancelled is acknowledged with a warning: that is no
+   * proof (PostgreSQL manual, 26.2.8.4).
+   */
   @Override
   public Proof prove(Node primary, boolean standbys, Duration patience) throws ServerException {
-    return promoting.prove(primary, standbys, patience);
+    return sql.on(
+        primary, patience, connection -> standbys ? commit(connection) : write(connection));
+  }
+
+  private static Proof commit(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(MESSAGE);
+      if (statement.getWarnings() != null) {
+        throw statement.getWarnings();
+      }
+    }
+    return Proof.ACKNOWLEDGED;
+  }
+
+  /** Waits for its own disk only (PostgreSQL manual, 19.5.1, {@code synchronous_commit}). */
+  private static Proof write(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+    try {
+      execute(connection, "set local synchronous_commit = local");
+      execute(connection, MESSAGE);
+      connection.commit();
+    } finally {
+      connection.setAutoCommit(true);
+    }
+    boolean waits = !text(connection, "show synchronous_standby_names").isEmpty();
+    return waits ? Proof.LOCAL : Proof.ACKNOWLEDGED;
   }
 
   @Override
@@ -117,7 +317,28 @@ final class JdbcServers implements Servers {
   public boolean fenceInRecovery(Node standby) throws ServerException, InterruptedException {
     receivers.takeSeenWritable(standby);
     fence.raise(standby);
-    return promoting.recoversWithSettingsInForce(standby);
+    return recoversWithSettingsInForce(standby);
+  }
+
+  /**
+   * Whether it is in recovery, asked when everything that was set before is in force: a server
+   * reads its settings anew before it has its sessions do the same (PostgreSQL's postmaster.c,
+   * {@code process_pm_reload_request}), and a session tells when it did.
+   */
+  private boolean recoversWithSettingsInForce(Node standby)
+      throws ServerException, InterruptedException {
+    String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));
+    sql.on(standby, connection -> text(connection, "select pg_reload_conf()"));
+    String inForce = "select pg_conf_load_time() > '" + asked + "'";
+    long deadline = time.nanoTime() + RELOAD.toNanos();
+    while (time.nanoTime() - deadline < 0) {
+      if (sql.on(standby, connection -> text(connection, inForce)).equals("t")) {
+        return sql.on(standby, connection -> text(connection, "select pg_is_in_recovery()"))
+            .equals("t");
+      }
+      time.sleep(POLL);
+    }
+    throw new ServerException(false, standby.name() + " has not read its settings anew");
   }
 
   @Override

@@ -14,7 +14,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.ClusterSwitchover.Step;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.NodeId;
@@ -128,17 +128,17 @@ final class OrderRows {
     this.statements = statements;
   }
 
-  List<Ordered> waiting() throws LedgerException {
+  List<PlacedOrder> waiting() throws LedgerException {
     return statements.read(WAITING, OrderRows::ordered);
   }
 
-  void handToPatroni(Ordered ordered, UUID incident, long token) throws LedgerException {
+  void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException {
     requireOne(
         statements.update(TO_PATRONI, token, incident, ordered.id()),
         "the order is not ours to hand over");
   }
 
-  void intend(Ordered ordered, Begun next, long token) throws LedgerException {
+  void intend(PlacedOrder ordered, Begun next, long token) throws LedgerException {
     Begun last = Objects.requireNonNull(ordered.across()).begun();
     requireOne(
         statements.update(
@@ -159,7 +159,7 @@ final class OrderRows {
     statements.update(WITHDRAW, token, cluster.value());
   }
 
-  void answer(Ordered ordered, Decision decision, long token) throws LedgerException {
+  void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException {
     String as =
         switch (decision.outcome()) {
           case ADOPT, RELEASE, SWITCH_OVER, FAIL_OVER -> "COMPLETED";
@@ -171,12 +171,12 @@ final class OrderRows {
         "the order is not ours to end");
   }
 
-  private static Ordered ordered(ResultSet row) throws SQLException {
+  private static PlacedOrder ordered(ResultSet row) throws SQLException {
     UUID target = row.getObject("target", UUID.class);
-    return new Ordered(
+    return new PlacedOrder(
         row.getObject("id", UUID.class),
         new ClusterId(row.getObject("cluster_id", UUID.class)),
-        Ordered.Kind.valueOf(row.getString("kind")),
+        PlacedOrder.Kind.valueOf(row.getString("kind")),
         node(target),
         Set.of((String[]) row.getArray("lifts").getArray()),
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),

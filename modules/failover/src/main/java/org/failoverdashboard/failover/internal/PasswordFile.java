@@ -49,7 +49,7 @@ final class PasswordFile {
     }
     String file = upstream.value("passfile").orElse("").replace("'", "''");
     String lines =
-        RoundTrip.waiting(
+        NodeSql.roundTripWaiting(
             connection,
             row -> row.getString(1),
             List.of(),

@@ -45,7 +45,7 @@ final class Quiescence {
           .formatted(Fence.CLIENTS, Fence.APPLY_WORKERS);
 
   private static final String END_ALL_SESSIONS =
-      RoundTrip.until(NOBODY, "perform pg_terminate_backend(pid) " + OTHERS);
+      NodeSql.waitUntil(NOBODY, "perform pg_terminate_backend(pid) " + OTHERS);
 
   /**
    * A server reads its settings anew before it passes the word on to its sessions, ours too: once
@@ -284,7 +284,7 @@ final class Quiescence {
   /** One round trip; repeated as long as sessions come faster than they are ended. */
   private static boolean isQuiet(Connection connection, long term, List<String> first)
       throws SQLException {
-    return RoundTrip.waiting(
+    return NodeSql.roundTripWaiting(
         connection,
         row -> {
           if (row.getBoolean(3)) {
@@ -306,7 +306,7 @@ final class Quiescence {
     return sql.on(
         primary,
         connection ->
-            RoundTrip.last(
+            NodeSql.roundTrip(
                 connection,
                 row -> {
                   Lsn end = lsn(row.getString(1));
@@ -319,7 +319,7 @@ final class Quiescence {
   /** Returns how far the standby has flushed WAL: when that is up to there, or after that time. */
   Lsn catchUp(Node standby, Lsn position, Duration patience)
       throws ServerException, InterruptedException {
-    String wait = RoundTrip.until("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
+    String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
     long deadline = time.nanoTime() + patience.toNanos();
     Lsn held = sql.on(standby, connection -> held(connection, wait));
     while (held.compareTo(position) < 0 && time.nanoTime() - deadline < 0) {
@@ -373,7 +373,7 @@ final class Quiescence {
   }
 
   private static Lsn held(Connection connection, String wait) throws SQLException {
-    return RoundTrip.waiting(
+    return NodeSql.roundTripWaiting(
         connection,
         row -> lsn(row.getString(1)),
         List.of(),

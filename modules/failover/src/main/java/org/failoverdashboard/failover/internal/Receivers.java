@@ -113,7 +113,7 @@ final class Receivers {
           .formatted(Recovery.STARTUP);
 
   private static final String AWAIT_END =
-      RoundTrip.until(
+      NodeSql.waitUntil(
           SETTLED,
           """
           if %s then
@@ -135,7 +135,7 @@ final class Receivers {
       """
           .replace("{may}", Fence.MAY_BE_ENDED);
 
-  /** In the loop of {@link RoundTrip#until}, now and then. */
+  /** In the loop of {@link NodeSql#waitUntil}, now and then. */
   private static final String END_RETRY_WAIT =
       """
       if i in (10, 20, 40, 80, 200) then
@@ -278,7 +278,7 @@ final class Receivers {
     requireReadable(connection);
     String database = databases.get(connection);
     if (database != null) {
-      return RoundTrip.last(
+      return NodeSql.roundTrip(
           connection,
           row -> new Servers.Upstream(row.getString(1), database, row.getString(2)),
           UPSTREAM);
@@ -361,11 +361,11 @@ final class Receivers {
         sql.on(
             primary,
             connection ->
-                RoundTrip.waiting(
+                NodeSql.roundTripWaiting(
                     connection,
                     row -> row.getBoolean(1),
                     List.of(),
-                    RoundTrip.until(gone),
+                    NodeSql.waitUntil(gone),
                     "select " + gone));
     if (!ended) {
       throw new ServerException(
@@ -422,12 +422,13 @@ final class Receivers {
 
   private static Cut read(Connection connection, String... first) throws SQLException {
     try {
-      return RoundTrip.waiting(connection, Receivers::cut, List.of(first), AWAIT_END, READING);
+      return NodeSql.roundTripWaiting(
+          connection, Receivers::cut, List.of(first), AWAIT_END, READING);
     } catch (SQLException failure) {
       if (!isOfTheFiles(failure)) {
         throw failure;
       }
-      return RoundTrip.last(connection, Receivers::cut, READING_WITHOUT_FILES);
+      return NodeSql.roundTrip(connection, Receivers::cut, READING_WITHOUT_FILES);
     }
   }
 
@@ -477,7 +478,7 @@ final class Receivers {
       }
       helping =
           state.equals(HELD_UP) && isAwaited(standby, upstream, primary)
-              ? END_RETRY_WAIT + ";\n" + Promoting.END_CONFLICT
+              ? END_RETRY_WAIT + ";\n" + JdbcServers.END_CONFLICT
               : END_RETRY_WAIT;
       if (!slot.isEmpty() && leaveToAnother(slot, standby, primary)) {
         slot = "";
@@ -578,11 +579,11 @@ final class Receivers {
   }
 
   private static boolean isLetIn(Connection connection) throws SQLException {
-    return RoundTrip.waiting(
+    return NodeSql.roundTripWaiting(
         connection,
         row -> row.getBoolean(1),
         List.of(),
-        RoundTrip.until(LET_IN),
+        NodeSql.waitUntil(LET_IN),
         "select " + LET_IN);
   }
 
@@ -632,11 +633,11 @@ final class Receivers {
     String streaming =
         "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
             .formatted(after, LET_IN);
-    return RoundTrip.waiting(
+    return NodeSql.roundTripWaiting(
         connection,
         row -> String.valueOf(row.getString(1)),
         List.of(),
-        RoundTrip.until(streaming, helping),
+        NodeSql.waitUntil(streaming, helping),
         """
         select case when not pg_is_in_recovery() then '%s'
           when %s then '%s' when %s ~ '%s' then '%s'
@@ -668,7 +669,7 @@ final class Receivers {
         standby,
         connection ->
             upstream.equals(text(connection, written))
-                ? RoundTrip.last(
+                ? NodeSql.roundTrip(
                     connection,
                     row -> row.getString(1),
                     "alter system reset primary_conninfo",
@@ -678,7 +679,7 @@ final class Receivers {
 
   /** Returns the name of the slot it streams from; empty when none. */
   private static String setUpstream(Connection connection, String upstream) throws SQLException {
-    return RoundTrip.last(
+    return NodeSql.roundTrip(
         connection,
         row -> String.valueOf(row.getString(1)),
         upstreamIs(connection, upstream),

@@ -196,11 +196,11 @@ final class Slots implements SlotKeeper.SlotAccess {
   }
 
   private static boolean renewed(Connection connection, String slot) throws SQLException {
-    return RoundTrip.waiting(
+    return NodeSql.roundTripWaiting(
         connection,
         row -> row.getRow() > 0,
         List.of(END_READER.replace("{slot}", slot)),
-        RoundTrip.until(IS_FREE.replace("{slot}", slot)),
+        NodeSql.waitUntil(IS_FREE.replace("{slot}", slot)),
         RENEW.replace("{slot}", slot));
   }
 

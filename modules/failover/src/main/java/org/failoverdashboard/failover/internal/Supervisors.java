@@ -2,6 +2,8 @@ package org.failoverdashboard.failover.internal;
 
 import static java.util.stream.Collectors.toSet;
 
+import jakarta.enterprise.context.Dependent;
+import jakarta.enterprise.event.Observes;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -11,18 +13,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Function;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.Handover;
-import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.failover.api.FailoverCapability;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
 import org.failoverdashboard.regions.api.Turns;
 import org.jspecify.annotations.Nullable;
 
@@ -56,9 +58,8 @@ final class Supervisors implements FailoverCapability {
   private final JdbcLedger ledger;
   private final Lease lease;
   private final Handover handover;
-  private final Function<ClusterId, Supervision> supervisions;
+  private final BiFunction<ClusterId, ClusterSupervisor.Bell, ClusterSupervisor> supervisors;
   private final ThreadFactory threads;
-  private final Time time;
   private final Map<ClusterId, Running> running = new ConcurrentHashMap<>();
   private final Turns rehearsing = new Turns(REHEARSALS);
   private volatile @Nullable String inTheWay;
@@ -69,16 +70,14 @@ final class Supervisors implements FailoverCapability {
       JdbcLedger ledger,
       Lease lease,
       Handover handover,
-      Function<ClusterId, Supervision> supervisions,
-      ThreadFactory threads,
-      Time time) {
+      BiFunction<ClusterId, ClusterSupervisor.Bell, ClusterSupervisor> supervisors,
+      ThreadFactory threads) {
     this.inventory = inventory;
     this.ledger = ledger;
     this.lease = lease;
     this.handover = handover;
-    this.supervisions = supervisions;
+    this.supervisors = supervisors;
     this.threads = threads;
-    this.time = time;
   }
 
   /** Starts and stops supervisors so that they fit the inventory. */
@@ -92,9 +91,17 @@ final class Supervisors implements FailoverCapability {
     wanted.forEach(cluster -> running.computeIfAbsent(cluster, this::start));
   }
 
-  /** Something was observed of that cluster. */
-  void wake(ClusterId cluster) {
-    Running supervised = running.get(cluster);
+  /** Not in an EJB: its container would take ten times as long as what is done here. */
+  @Dependent
+  static class Listener {
+    static void observed(@Observes ClusterObserved observed, Supervisors supervisors) {
+      supervisors.wake(observed);
+    }
+  }
+
+  /** Something was observed of a cluster; returns at once. */
+  void wake(ClusterObserved observed) {
+    Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
       supervised.supervisor().wake();
     }
@@ -208,14 +215,11 @@ final class Supervisors implements FailoverCapability {
   }
 
   private Running start(ClusterId cluster) {
-    ClusterSupervisor supervisor =
-        new ClusterSupervisor(
-            supervisions.apply(cluster),
-            new Bell(new Semaphore(0)),
-            unexpected ->
-                LOG.log(Level.ERROR, "deciding about cluster " + cluster + " failed", unexpected),
-            time);
-    Thread thread = threads.newThread(() -> untilInterrupted(supervisor::run));
+    ClusterSupervisor supervisor = supervisors.apply(cluster, new Bell(new Semaphore(0)));
+    Consumer<RuntimeException> failures =
+        unexpected ->
+            LOG.log(Level.ERROR, "deciding about cluster " + cluster + " failed", unexpected);
+    Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();
     return new Running(supervisor, thread);

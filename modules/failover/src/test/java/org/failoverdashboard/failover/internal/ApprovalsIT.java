@@ -17,7 +17,7 @@ import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Journal;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.failover.api.Approvals.Assessment;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
@@ -77,7 +77,7 @@ class ApprovalsIT extends OneCluster {
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(approval(id).answeredBy()).isEqualTo("bob");
-    assertThat(handedOut()).singleElement().matches(Ordered::approved);
+    assertThat(handedOut()).singleElement().matches(PlacedOrder::approved);
     assertThat(approvals().waiting()).isEmpty();
     assertThat(types())
         .containsExactly("operation.ordered", "operation.awaits_approval", "operation.approved");
@@ -247,7 +247,7 @@ class ApprovalsIT extends OneCluster {
     return orders().operation(id).orElseThrow();
   }
 
-  private List<Ordered> handedOut() throws LedgerException {
+  private List<PlacedOrder> handedOut() throws LedgerException {
     return new OrderRows(new LeasedStatements(database, "here")).waiting();
   }
 

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OrderService.Request;
@@ -29,8 +29,8 @@ class DrillsIT extends LedCluster {
     drills().sendBack();
     drills().sendBack();
 
-    Ordered back = ledger().ordered().getFirst();
-    assertThat(back.kind()).isEqualTo(Ordered.Kind.DRILL);
+    PlacedOrder back = ledger().ordered().getFirst();
+    assertThat(back.kind()).isEqualTo(PlacedOrder.Kind.DRILL);
     assertThat(back.target()).isEqualTo(old.id());
     assertThat(back.by()).isEqualTo(ADMIN);
     assertThat(back.reason()).isEqualTo("back after the drill: to see it");

@@ -68,7 +68,7 @@ final class JdbcServersIT {
   private LabNode chosen;
   private LabNode other;
   private Receivers receivers;
-  private Promoting promoting;
+  private JdbcServers servers;
 
   @BeforeEach
   void start() {
@@ -80,9 +80,8 @@ final class JdbcServersIT {
     other = cluster.nodes().get(2);
     connections =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
-    NodeSql sql = new NodeSql(connections, node -> false);
-    receivers = new Receivers(sql, node -> 1, time);
-    promoting = new Promoting(sql, receivers::takeSeenWritable, time);
+    servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    receivers = servers.receivers();
   }
 
   @AfterEach
@@ -169,7 +168,7 @@ final class JdbcServersIT {
         "LibpqwalreceiverReceive");
 
     receivers.cut(node(chosen), PATIENCE);
-    promoting.promote(node(chosen), Duration.ofSeconds(5));
+    servers.promote(node(chosen), Duration.ofSeconds(5));
 
     assertThat(chosen.isPrimary()).isTrue();
   }
@@ -242,7 +241,7 @@ final class JdbcServersIT {
     String conflict = "do $$ begin raise serialization_failure; end $$";
     try (Connection connection = chosen.server().connect("postgres")) {
       assertThat(
-              RoundTrip.<Integer>waiting(
+              NodeSql.<Integer>roundTripWaiting(
                   connection, row -> row.getInt(1), List.of(), conflict, "select 1"))
           .isEqualTo(1);
     }
@@ -250,12 +249,12 @@ final class JdbcServersIT {
 
   @Test
   void aWaitEndsAlsoWhereEachLookTakesLong() throws Exception {
-    String wait = RoundTrip.until("false", "perform pg_sleep(0.1)");
+    String wait = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
     try (Connection connection = chosen.server().connect("postgres")) {
       connection.createStatement().execute("set statement_timeout = '10s'");
 
       assertThat(
-              RoundTrip.<Integer>waiting(
+              NodeSql.<Integer>roundTripWaiting(
                   connection, row -> row.getInt(1), List.of(), wait, "select 1"))
           .isEqualTo(1);
     }
@@ -391,7 +390,7 @@ final class JdbcServersIT {
       old.server().killHost();
       receivers.cut(node(chosen), PATIENCE);
 
-      promoting.promote(node(chosen), Duration.ofSeconds(5));
+      servers.promote(node(chosen), Duration.ofSeconds(5));
 
       assertThat(report.isValid(5)).isFalse();
     }
@@ -414,14 +413,14 @@ final class JdbcServersIT {
       old.server().killHost();
       receivers.cut(node(chosen), PATIENCE);
       receivers.cut(node(other), PATIENCE);
-      promoting.promote(node(chosen), PATIENCE);
+      servers.promote(node(chosen), PATIENCE);
 
       assertThatThrownBy(() -> follow(upstream, Duration.ofSeconds(2)))
           .hasMessageContaining("does not stream");
       assertThat(report.isValid(5)).isTrue();
 
       Future<Servers.Proof> commit =
-          clients.submit(() -> promoting.prove(node(chosen), true, PATIENCE));
+          clients.submit(() -> servers.prove(node(chosen), true, PATIENCE));
       follow(upstream, Duration.ofSeconds(10));
       assertThat(commit.get()).isEqualTo(Servers.Proof.ACKNOWLEDGED);
       assertThat(report.isValid(5)).isFalse();
@@ -437,7 +436,6 @@ final class JdbcServersIT {
     execute(chosen, "alter system set restore_command = 'sleep 2; false'");
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "restore_command", "sleep 2; false");
-    JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
     old.server().killHost();
 
     Reading reading = servers.cut(node(chosen), PATIENCE);
@@ -459,7 +457,6 @@ final class JdbcServersIT {
   void whomItsRecoveryEndCommandHoldsUpIsOnTheNextTimelineAndInRecovery() throws Exception {
     execute(chosen, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
     awaitSetting(chosen, "recovery_end_command", "sleep 5");
-    JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
     old.server().killHost();
     servers.cut(node(chosen), PATIENCE);
 
@@ -478,7 +475,7 @@ final class JdbcServersIT {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
     receivers.cut(node(other), PATIENCE);
-    Promoted promoted = promoting.promote(node(chosen), PATIENCE);
+    Promoted promoted = servers.promote(node(chosen), PATIENCE);
     receivers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
     return promoted;
   }
@@ -496,7 +493,7 @@ final class JdbcServersIT {
     awaitSetting(chosen, "primary_conninfo", "host=/nowhere");
     execute(chosen, "alter system set primary_conninfo = ''");
 
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
 
     assertThat(chosen.isPrimary()).isTrue();
   }
@@ -509,16 +506,16 @@ final class JdbcServersIT {
   void promotingAgainChangesNothing() throws Exception {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
-    Promoted first = promoting.promote(node(chosen), PATIENCE);
+    Promoted first = servers.promote(node(chosen), PATIENCE);
 
-    Promoted again = promoting.promote(node(chosen), PATIENCE);
+    Promoted again = servers.promote(node(chosen), PATIENCE);
 
     assertThat(again.timeline()).isEqualTo(first.timeline());
   }
 
   @Test
   void whoHasAnUpstreamAgainIsNotPromoted() throws Exception {
-    assertThatThrownBy(() -> promoting.promote(node(chosen), PATIENCE))
+    assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
         .isInstanceOf(ServerException.class)
         .hasMessageContaining("has an upstream again");
     assertThat(chosen.isPrimary()).isFalse();
@@ -531,7 +528,7 @@ final class JdbcServersIT {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
 
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
 
     assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
   }
@@ -546,7 +543,7 @@ final class JdbcServersIT {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
 
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
 
     awaitSetting(chosen, "synchronous_standby_names", "");
   }
@@ -570,7 +567,7 @@ final class JdbcServersIT {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
 
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
 
     assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
   }
@@ -582,7 +579,7 @@ final class JdbcServersIT {
     old.server().stop(StopMode.FAST);
 
     receivers.cut(node(chosen), PATIENCE);
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
 
     assertThat(chosen.isPrimary()).isTrue();
     assertThat(ask(chosen, "select count(*) from pg_language where lanname = 'plpgsql'"))

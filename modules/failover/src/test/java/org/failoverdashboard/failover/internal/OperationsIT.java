@@ -19,7 +19,7 @@ import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.ClusterSwitchover.Begun;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
@@ -39,13 +39,13 @@ class OperationsIT extends LedCluster {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
-    Ordered waiting = ledger().ordered().getFirst();
+    PlacedOrder waiting = ledger().ordered().getFirst();
     assertThat(waiting)
         .isEqualTo(
-            new Ordered(
+            new PlacedOrder(
                 id,
                 new ClusterId(CLUSTER),
-                Ordered.Kind.SWITCHOVER,
+                PlacedOrder.Kind.SWITCHOVER,
                 heir.id(),
                 Set.of(),
                 ADMIN,
@@ -173,7 +173,7 @@ class OperationsIT extends LedCluster {
   @Test
   void whatWasHandedToPatroniIsGivenToNobodyElse() throws SQLException, LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    Ordered ordered = ledger().ordered().getFirst();
+    PlacedOrder ordered = ledger().ordered().getFirst();
     UUID incident = new UUID(0, 8);
 
     Instant expires = operation(id).expiresAt();
@@ -216,7 +216,7 @@ class OperationsIT extends LedCluster {
     control.execute(
         "update operation set handed_over_at = clock_timestamp(), successor = '%s'"
             .formatted(west.value()));
-    Ordered waiting = ledger().ordered().getFirst();
+    PlacedOrder waiting = ledger().ordered().getFirst();
     assertThat(waiting.across()).isEqualTo(new ClusterSwitchover(west, null));
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
     assertThat(operation(id).target()).isEqualTo("west");
@@ -225,7 +225,7 @@ class OperationsIT extends LedCluster {
     Begun aimed = new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), old.id(), before);
     ledger().intend(waiting, aimed, lease.token());
     control.execute("update cluster set paused = true");
-    Ordered running = ledger().ordered().getFirst();
+    PlacedOrder running = ledger().ordered().getFirst();
     assertThat(running.across()).isEqualTo(new ClusterSwitchover(west, aimed));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     assertThat(operation(id).incident()).isEqualTo(aimed.incident());
@@ -244,7 +244,7 @@ class OperationsIT extends LedCluster {
         .hasMessageContaining("takes part in a switchover between clusters");
 
     control.execute("update operation set expires_at = clock_timestamp()");
-    Ordered late = ledger().ordered().getFirst();
+    PlacedOrder late = ledger().ordered().getFirst();
     assertThat(late.across()).isEqualTo(new ClusterSwitchover(west, promoted, true));
     assertThat(operation(id).state()).isEqualTo(State.RUNNING);
     ledger().answer(late, decision(Outcome.NOTHING), lease.token());
@@ -257,7 +257,7 @@ class OperationsIT extends LedCluster {
   @Test
   void whatHasExpiredOrWasPausedIsNotHandedToPatroni() throws SQLException, LedgerException {
     orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    Ordered ordered = ledger().ordered().getFirst();
+    PlacedOrder ordered = ledger().ordered().getFirst();
 
     control.execute("update cluster set paused = true");
     assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
@@ -296,7 +296,7 @@ class OperationsIT extends LedCluster {
             "a failover came between: see who is the primary now, and order it again if it is still"
                 + " to move");
     UUID again = orders().place(switchover(null, "maintenance"), ADMIN, null);
-    assertThat(ledger().ordered()).extracting(Ordered::id).containsExactly(again);
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(again);
   }
 
   @Test
@@ -307,7 +307,7 @@ class OperationsIT extends LedCluster {
 
     ledger().abandoned(failover, "the primary is back");
 
-    assertThat(ledger().ordered()).extracting(Ordered::id).containsExactly(anywhere);
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(anywhere);
   }
 
   @Test
@@ -316,7 +316,7 @@ class OperationsIT extends LedCluster {
     UUID there = orders().place(switchover("heir", "maintenance"), ADMIN, null);
     ledger().completed(failover);
 
-    assertThat(ledger().ordered()).extracting(Ordered::id).containsExactly(there);
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(there);
   }
 
   @Test

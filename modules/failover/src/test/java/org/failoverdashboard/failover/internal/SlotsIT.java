@@ -101,7 +101,8 @@ final class SlotsIT {
     assertThat(cluster.awaitStreaming(old)).isTrue();
     assertThat(slotsOf(old)).containsExactlyInAnyOrder(slot(chosen), slot(behind));
     assertThat(slotsOf(chosen)).containsExactlyInAnyOrder(slot(old), slot(behind));
-    Receivers receivers = new Receivers(sql, node -> 1, time);
+    JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    Receivers receivers = servers.receivers();
     String upstream = receivers.upstream(node(behind)).connection();
     receivers.cut(node(behind), PATIENCE);
     recycleWal();
@@ -109,7 +110,7 @@ final class SlotsIT {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
 
-    new Promoting(sql, receivers::takeSeenWritable, time).promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
     receivers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
 
     assertThat(behind.streamsFrom(chosen)).isTrue();
@@ -125,16 +126,16 @@ final class SlotsIT {
   void aSlotIsMadeWhileTheNewPrimaryWaitsForItsStandby() throws Exception {
     execute(chosen, "alter system set synchronous_standby_names = '*'");
     execute(chosen, "select pg_reload_conf()");
-    Receivers receivers = new Receivers(sql, node -> 1, time);
-    Promoting promoting = new Promoting(sql, receivers::takeSeenWritable, time);
+    JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    Receivers receivers = servers.receivers();
     String upstream = receivers.upstream(node(behind)).connection();
     old.server().killHost();
     receivers.cut(node(behind), PATIENCE);
     receivers.cut(node(chosen), PATIENCE);
-    promoting.promote(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Servers.Proof> proof =
-          threads.submit(() -> promoting.prove(node(chosen), true, PATIENCE));
+          threads.submit(() -> servers.prove(node(chosen), true, PATIENCE));
       awaitAnswer(
           chosen, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
 

@@ -35,8 +35,8 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Counsel;
-import org.failoverdashboard.core.plan.Ending;
 import org.failoverdashboard.core.plan.Failover;
+import org.failoverdashboard.core.plan.FailoverEnd;
 import org.failoverdashboard.core.plan.Ledger;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.plan.Progress;
@@ -101,12 +101,12 @@ class SwitchoverIT {
       LabCluster lab, LabNode from, LabNode to, LabWriter writer, Insisting insisting)
       throws Exception {
     long began = time.nanoTime();
-    Ending ending = switchover(lab, from, to).begin();
+    FailoverEnd end = switchover(lab, from, to).begin();
     double took = (time.nanoTime() - began) / 1e6;
 
-    assertThat(ending)
+    assertThat(end)
         .isInstanceOfSatisfying(
-            Ending.Completed.class,
+            FailoverEnd.Completed.class,
             completed -> assertThat(completed.primary().name()).isEqualTo(to.name()));
     await(() -> writer.latest().filter(row -> row.node().equals(to.name())).isPresent());
     Gap gap = writer.longestGapSince(began - Duration.ofMillis(50).toNanos()).orElseThrow();
@@ -133,11 +133,11 @@ class SwitchoverIT {
       int before = writer.acknowledged().size();
       await(() -> writer.acknowledged().size() > before + 5);
 
-      Ending ending = switchover(lab, primary, target).begin();
+      FailoverEnd end = switchover(lab, primary, target).begin();
 
-      assertThat(ending)
+      assertThat(end)
           .isInstanceOfSatisfying(
-              Ending.Abandoned.class,
+              FailoverEnd.Abandoned.class,
               abandoned -> assertThat(abandoned.rule()).isEqualTo("target-behind"));
       primary.replicationProxy().heal();
       int after = writer.acknowledged().size();
@@ -171,7 +171,8 @@ class SwitchoverIT {
         execute(first, "drop table seen");
         awaitAnswer(third, "select %s ~ '%s'".formatted(Recovery.STARTUP, Recovery.CONFLICT), "t");
 
-        assertThat(switchover(lab, first, second).begin()).isInstanceOf(Ending.Completed.class);
+        assertThat(switchover(lab, first, second).begin())
+            .isInstanceOf(FailoverEnd.Completed.class);
 
         await(() -> writer.latest().filter(row -> row.node().equals(second.name())).isPresent());
         assertThat(third.streamsFrom(second)).isTrue();

@@ -22,7 +22,6 @@ import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Rejoiner;
 import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.core.supervise.Situation;
-import org.failoverdashboard.core.supervise.Supervision;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
@@ -174,12 +173,12 @@ public final class Observer {
             Patience.DEFAULT);
     ClusterSupervisor one =
         new ClusterSupervisor(
-            new Supervision(cluster.id(), means, situation),
-            new Bell(process),
-            unexpected -> {
-              throw unexpected;
-            },
-            process.time());
+            cluster.id(),
+            means,
+            situation,
+            Preflight.NONE,
+            ClusterSupervisor.DecisionListener.UNHEARD,
+            new Bell(process));
     supervised.put(cluster.id(), one);
     WriteProbe writes =
         new WriteProbe(
@@ -189,7 +188,12 @@ public final class Observer {
             (node, check) -> watches.checked(cluster.id(), node, check),
             process.time());
     process.start("write-" + cluster.name(), writes::run);
-    process.start("supervise-" + cluster.name(), one::run);
+    process.start(
+        "supervise-" + cluster.name(),
+        () ->
+            one.run(unexpected -> {
+              throw unexpected;
+            }));
     for (Node node : cluster.nodes()) {
       NodeMonitor monitor =
           new NodeMonitor(

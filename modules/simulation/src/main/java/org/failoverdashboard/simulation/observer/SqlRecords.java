@@ -22,7 +22,7 @@ import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.Electors;
 import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.core.supervise.Records;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -78,12 +78,12 @@ final class SqlRecords implements Records, Electors {
   }
 
   @Override
-  public List<Ordered> ordered() throws LedgerException {
+  public List<PlacedOrder> ordered() throws LedgerException {
     return read(sql::waiting);
   }
 
   @Override
-  public void handToPatroni(Ordered ordered, UUID incident, long token) {
+  public void handToPatroni(PlacedOrder ordered, UUID incident, long token) {
     throw new UnsupportedOperationException("no world has a Patroni");
   }
 
@@ -93,12 +93,12 @@ final class SqlRecords implements Records, Electors {
   }
 
   @Override
-  public void intend(Ordered ordered, ClusterSwitchover.Begun next, long token) {
+  public void intend(PlacedOrder ordered, ClusterSwitchover.Begun next, long token) {
     throw new UnsupportedOperationException("no world has a Patroni");
   }
 
   @Override
-  public void answer(Ordered ordered, Decision decision, long token) throws LedgerException {
+  public void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException {
     change(tables -> sql.refuse(tables, ordered, holder, token));
   }
 

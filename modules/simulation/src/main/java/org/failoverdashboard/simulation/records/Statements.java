@@ -19,7 +19,7 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.Leftover;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.Node;
@@ -77,13 +77,13 @@ public final class Statements {
   }
 
   /** What was ordered and nobody has begun. */
-  public List<Ordered> waiting(Tables tables) {
+  public List<PlacedOrder> waiting(Tables tables) {
     return tables.orders().stream()
         .filter(ordered -> find(tables, ordered.id()).isEmpty())
         .toList();
   }
 
-  public boolean refuse(Tables tables, Ordered ordered, String holder, long token) {
+  public boolean refuse(Tables tables, PlacedOrder ordered, String holder, long token) {
     boolean ours = find(tables, ordered.id()).isEmpty() && held(tables, holder, token);
     return ours && tables.refused(ordered);
   }

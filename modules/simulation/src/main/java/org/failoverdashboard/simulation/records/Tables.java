@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Vote;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.core.supervise.Situation;
 import org.failoverdashboard.core.supervise.ToldIncident;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -31,7 +31,7 @@ public final class Tables {
   /** What was ordered and not begun by then is not done any more. */
   private static final Duration EXPIRES = Duration.ofSeconds(20);
 
-  private record Order(Ordered ordered, long expiresAt) {}
+  private record Order(PlacedOrder ordered, long expiresAt) {}
 
   /** An observer that has not said for so long that it runs is silent. */
   private static final Duration SILENT = Duration.ofSeconds(3);
@@ -93,17 +93,17 @@ public final class Tables {
   }
 
   /** Somebody orders something. */
-  public void order(Ordered ordered) {
+  public void order(PlacedOrder ordered) {
     orders.add(new Order(ordered, now() + EXPIRES.toNanos()));
   }
 
   /** Those that were not refused and have not expired. */
-  List<Ordered> orders() {
+  List<PlacedOrder> orders() {
     return orders.stream().filter(order -> order.expiresAt() > now()).map(Order::ordered).toList();
   }
 
   /** True for the first who says so. */
-  boolean refused(Ordered ordered) {
+  boolean refused(PlacedOrder ordered) {
     return orders.removeIf(order -> order.ordered().id().equals(ordered.id()));
   }
 

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.supervise.Ordered;
+import org.failoverdashboard.core.supervise.PlacedOrder;
 import org.failoverdashboard.core.supervise.RejoinAction;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
@@ -262,7 +262,7 @@ public final class World
    * @param target null for the best one
    */
   public void switchOver(ClusterSpec spec, @Nullable String target) {
-    order(spec, Ordered.Kind.SWITCHOVER, target, Set.of());
+    order(spec, PlacedOrder.Kind.SWITCHOVER, target, Set.of());
   }
 
   /**
@@ -271,11 +271,11 @@ public final class World
    * @param target null for the best one
    */
   public void failOver(ClusterSpec spec, @Nullable String target, Set<String> lifts) {
-    order(spec, Ordered.Kind.FAILOVER, target, lifts);
+    order(spec, PlacedOrder.Kind.FAILOVER, target, lifts);
   }
 
   private void order(
-      ClusterSpec spec, Ordered.Kind kind, @Nullable String target, Set<String> lifts) {
+      ClusterSpec spec, PlacedOrder.Kind kind, @Nullable String target, Set<String> lifts) {
     ordering = true;
     ClusterBooks kept = booksOf(spec.cluster());
     kept.faulted();
@@ -287,7 +287,7 @@ public final class World
     UUID id = new UUID(scheduler.random().nextLong(), scheduler.random().nextLong());
     Actor operator = Actor.person("operator");
     tables.order(
-        new Ordered(id, spec.cluster().id(), kind, node, lifts, operator, "it is ordered"));
+        new PlacedOrder(id, spec.cluster().id(), kind, node, lifts, operator, "it is ordered"));
   }
 
   private NodeId recordedNode(ClusterSpec spec, String name) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code beta} was to become the primary; is it dead? */
-class PromotedTest {
+class PromotedNodeTest {
   static Stream<Arguments> sights() {
     return Stream.of(
         Arguments.of(
@@ -54,7 +54,7 @@ class PromotedTest {
   void isJudgedAsAPrimaryWould(String what, TestCluster cluster, Kind expected) {
     FakeRoom room = new FakeRoom(cluster);
 
-    ClusterObserved seen = Promoted.seen(room, room.observed(), cluster.node("beta").id());
+    ClusterObserved seen = PromotedNode.seen(room, room.observed(), cluster.node("beta").id());
 
     assertThat(seen.diagnosis().kind()).isEqualTo(expected);
     assertThat(seen.observations().cluster().primary()).isEqualTo(cluster.node("beta").id());

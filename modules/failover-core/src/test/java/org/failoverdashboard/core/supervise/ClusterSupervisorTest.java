@@ -12,18 +12,18 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.core.supervise.Supervision.Next;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.FailureKind;
 import org.junit.jupiter.api.Test;
 
-class SupervisionTest {
+class ClusterSupervisorTest {
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
 
   @Test
   void aDeadPrimaryIsReplaced() throws InterruptedException {
-    assertThat(room.supervision().consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(room.supervisor().consider()).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.records.log).startsWith("claim").contains("publish beta").endsWith("completed");
     assertThat(room.toldTypes())
@@ -43,14 +43,14 @@ class SupervisionTest {
     for (int number = 0; number < Precedence.AT_ONCE; number++) {
       situation.forOthers(PrecedenceTest.cluster(number, "a%d".formatted(number)));
     }
-    Supervision supervision = room.supervision(situation);
+    ClusterSupervisor supervisor = room.supervisor(situation);
 
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
     assertThat(room.records.log).isEmpty();
     assertThat(room.slept).isNotEmpty();
 
     room.passes(Precedence.HELD.plusMillis(1));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).startsWith("claim").endsWith("completed");
   }
 
@@ -58,7 +58,7 @@ class SupervisionTest {
   void aSuspicionIsToldAndTheWitnessesThatAnswerAreAsked() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("gamma").fails("alpha", FailureKind.TIMED_OUT);
 
-    assertThat(room.supervision().consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
 
     assertThat(room.looked).containsExactly(List.of("beta"));
     assertThat(room.toldTypes()).containsExactly("incident.suspected");
@@ -69,18 +69,18 @@ class SupervisionTest {
   @Test
   void manyThatAreLostTogetherAskNoMoreThanOne() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     room.fleet.addAll(Collections.nCopies(12, room.observed()));
-    supervision.consider();
+    supervisor.consider();
     room.fleet.addAll(Collections.nCopies(1000, room.observed()));
-    supervision.consider();
+    supervisor.consider();
     room.fleet.clear();
     room.diagnosed = Kind.PRIMARY_DEAD;
     room.fleet.addAll(Collections.nCopies(1000, room.observed()));
     room.diagnosed = null;
-    supervision.consider();
-    supervision.consider();
+    supervisor.consider();
+    supervisor.consider();
 
     assertThat(room.slept)
         .containsExactly(
@@ -97,10 +97,10 @@ class SupervisionTest {
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
     Situation situation = room.situation();
     room.nanos = lost + Duration.ofMillis(430).toNanos();
-    Supervision supervision = room.supervision(situation);
+    ClusterSupervisor supervisor = room.supervisor(situation);
 
     for (int i = 0; i < 4; i++) {
-      supervision.consider();
+      supervisor.consider();
     }
 
     assertThat(room.slept)
@@ -111,10 +111,10 @@ class SupervisionTest {
   void whatTheWitnessesProveIsActedOnAtOnce() throws InterruptedException {
     TestCluster dead = room.seen;
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
-    Supervision supervision = room.supervision();
-    supervision.consider();
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.consider();
     room.seen = dead;
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(room.records.log).startsWith("claim");
     assertThat(room.slept).doesNotContain(Duration.ofMillis(2));
@@ -125,7 +125,7 @@ class SupervisionTest {
   void standbysThatWereLeftCutGetTheirUpstreamBackToBearWitness() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
 
-    assertThat(room.supervision().consider()).isEqualTo(Next.AT_ONCE);
+    assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
 
     assertThat(room.records.log).containsExactly("intend to point beta", "intend to point gamma");
     assertThat(room.servers.log).containsExactly("restore beta", "restore gamma");
@@ -135,10 +135,10 @@ class SupervisionTest {
   void whereNobodyKnowsTheUpstreamOfOneThatWasLeftCutItIsSaid() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.records.lastUpstream = "";
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.consider();
-    supervision.consider();
+    supervisor.consider();
+    supervisor.consider();
 
     assertThat(room.servers.log).isEmpty();
     assertThat(room.told)
@@ -149,10 +149,10 @@ class SupervisionTest {
 
   @Test
   void whatIsNotSeenIsNotDecidedAbout() throws InterruptedException {
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
     room.blind = true;
 
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.records.log).isEmpty();
   }
@@ -175,7 +175,7 @@ class SupervisionTest {
     Situation situation = room.situation();
     situation.promoting(Map.of(room.seen.cluster().id(), room.seen.node("beta").id()));
 
-    room.supervision(situation).consider();
+    room.supervisor(situation).consider();
 
     assertThat(room.records.log)
         .as("of beta, and of alpha")
@@ -186,8 +186,8 @@ class SupervisionTest {
   void whereAllIsWellOnlyAnObservationIsAReasonToConsiderAgain() throws InterruptedException {
     FakeRoom well = new FakeRoom(TestCluster.healthy());
 
-    assertThat(well.supervision().consider()).isEqualTo(Next.WHEN_OBSERVED);
-    assertThat(well.supervision().awaited()).isFalse();
+    assertThat(well.supervisor().consider()).isEqualTo(Next.WHEN_OBSERVED);
+    assertThat(well.supervisor().awaited()).isFalse();
   }
 
   @Test
@@ -198,7 +198,7 @@ class SupervisionTest {
 
     situation.listen();
 
-    assertThat(well.supervision(situation).awaited()).isTrue();
+    assertThat(well.supervisor(situation).awaited()).isTrue();
   }
 
   /** Scenario 18: it leads again when it wakes, under another token than its decision's. */
@@ -210,7 +210,7 @@ class SupervisionTest {
           room.records.own = 2;
         };
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.records.leading()).isTrue();
     assertThat(room.records.log).containsExactly("claim");
@@ -243,13 +243,13 @@ class SupervisionTest {
   void aResumedFailoverNeedsAsManyVotesAsTheFirst() throws InterruptedException {
     room.seen.observersRequired(2);
 
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    assertThat(supervision.consider()).isEqualTo(Next.AT_ONCE);
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
     assertThat(room.servers.log).isEmpty();
 
     room.records.otherVotes.add(new Vote("there", Diagnosis.Kind.PRIMARY_DEAD));
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.log).contains("publish beta");
   }
 
@@ -265,9 +265,9 @@ class SupervisionTest {
             .maxLossBytes(1);
     room.records.progress = cutBefore();
 
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    while (supervision.consider() == Next.AT_ONCE) {
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    while (supervisor.consider() == Next.AT_ONCE) {
       room.nanos += Duration.ofMillis(400).toNanos();
     }
 
@@ -294,10 +294,10 @@ class SupervisionTest {
     room.seen = TestCluster.healthy();
     ToldIncident told = new ToldIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha");
     room.records.open.put(told.id(), told);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.inherit(told);
-    supervision.consider();
+    supervisor.inherit(told);
+    supervisor.consider();
 
     assertThat(room.told)
         .singleElement()
@@ -311,13 +311,13 @@ class SupervisionTest {
   @Test
   void whatIsToldIsRecordedUntilItHasEnded() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
-    Supervision supervision = room.supervision();
+    ClusterSupervisor supervisor = room.supervisor();
 
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.records.open).hasSize(1);
 
     room.seen = TestCluster.healthy();
-    supervision.consider();
+    supervisor.consider();
     assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.recovered");
     assertThat(room.records.open).isEmpty();
   }
@@ -327,7 +327,7 @@ class SupervisionTest {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
     room.servers.down.clear();
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.records.log).containsExactly("intend to fence alpha");
     assertThat(room.servers.log).containsExactly("fence alpha");
@@ -340,7 +340,7 @@ class SupervisionTest {
     room.servers.down.clear();
     room.records.afterRecord = () -> room.nanos += Duration.ofSeconds(30).toNanos();
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -350,7 +350,7 @@ class SupervisionTest {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta").paused();
     room.servers.down.clear();
 
-    room.supervision().consider();
+    room.supervisor().consider();
 
     assertThat(room.servers.log).isEmpty();
   }
@@ -382,23 +382,24 @@ class SupervisionTest {
   @Test
   void whoListensHearsWhatWasDecidedFromWhat() throws InterruptedException {
     List<String> heard = new ArrayList<>();
-    Supervision supervision =
-        new Supervision(
+    ClusterSupervisor supervisor =
+        new ClusterSupervisor(
             room.seen.cluster().id(),
             room.means(),
             room.situation(),
             Preflight.NONE,
-            (snapshot, decision) -> heard.add(snapshot.diagnosis().kind() + " " + decision.rule()));
+            (snapshot, decision) -> heard.add(snapshot.diagnosis().kind() + " " + decision.rule()),
+            FakeRoom.NO_BELL);
 
-    supervision.consider();
+    supervisor.consider();
 
     assertThat(heard).containsExactly("PRIMARY_DEAD primary-dead");
   }
 
   private void resume() throws InterruptedException {
-    Supervision supervision = room.supervision();
-    supervision.carryOn(room.claim());
-    assertThat(supervision.consider()).isEqualTo(Next.WHEN_WOKEN);
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(room.claim());
+    assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
   }
 
   private Progress cutBefore() {

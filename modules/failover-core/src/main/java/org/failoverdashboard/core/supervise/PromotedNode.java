@@ -18,8 +18,8 @@ import org.failoverdashboard.regions.api.NodeId;
  * silence. That it refuses connections is proof all the same, as long as some other node answers,
  * which shows that it is not this observer that is cut off, and none of them streams from it.
  */
-final class Promoted {
-  private Promoted() {}
+final class PromotedNode {
+  private PromotedNode() {}
 
   /** What is seen, were that node the primary. */
   static ClusterObserved seen(Watching watching, ClusterObserved now, NodeId node) {

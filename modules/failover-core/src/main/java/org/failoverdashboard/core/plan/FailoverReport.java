@@ -7,7 +7,7 @@ import org.failoverdashboard.regions.api.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Who is told how a failover goes on; returns at once. */
-public interface Report {
+public interface FailoverReport {
   /** A step is about to be taken; its intent is recorded. */
   void intended(Step step, Collection<Node> nodes);
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param approved whether another person agreed that data may be lost
  * @param across of a switchover to another cluster; null within this one
  */
-public record Ordered(
+public record PlacedOrder(
     UUID id,
     ClusterId cluster,
     Kind kind,
@@ -42,7 +42,7 @@ public record Ordered(
   }
 
   /** Without anybody's approval. */
-  public Ordered(
+  public PlacedOrder(
       UUID id,
       ClusterId cluster,
       Kind kind,
@@ -53,13 +53,13 @@ public record Ordered(
     this(id, cluster, kind, target, lifts, by, reason, false, null);
   }
 
-  public Ordered {
+  public PlacedOrder {
     lifts = Set.copyOf(lifts);
   }
 
   /** This order once that step is recorded. */
-  Ordered at(ClusterSwitchover.Begun begun) {
-    return new Ordered(
+  PlacedOrder at(ClusterSwitchover.Begun begun) {
+    return new PlacedOrder(
         id,
         cluster,
         kind,
