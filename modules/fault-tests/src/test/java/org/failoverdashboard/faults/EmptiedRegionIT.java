@@ -8,7 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.core.supervise.LeaseBelief;
+import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;

@@ -8,6 +8,7 @@ import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.domain.Guard;
 import org.failoverdashboard.core.plan.Counsel;
+import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.regions.api.ClusterId;

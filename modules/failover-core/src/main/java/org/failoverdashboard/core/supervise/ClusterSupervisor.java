@@ -25,6 +25,12 @@ import org.failoverdashboard.core.plan.FailoverEnd;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.supervise.orders.Orders;
+import org.failoverdashboard.core.supervise.orders.PatroniRun;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.NodeObservations;
@@ -53,7 +59,7 @@ public final class ClusterSupervisor {
   }
 
   /** When to consider again. */
-  enum Next {
+  public enum Next {
     AT_ONCE,
     /** When something was observed, or after a while, since guards change by time alone. */
     WHEN_WOKEN,
@@ -218,7 +224,7 @@ public final class ClusterSupervisor {
   }
 
   /** Makes one decision and carries it out. */
-  Next consider() throws InterruptedException {
+  public Next consider() throws InterruptedException {
     ClusterObserved seen = means.watching().cluster(cluster).orElse(null);
     if (seen == null) {
       return Next.WHEN_WOKEN;

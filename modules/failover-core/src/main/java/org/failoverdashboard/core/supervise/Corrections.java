@@ -16,6 +16,8 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.ServerState;
@@ -28,7 +30,7 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Brings records and servers together where they differ about who is the primary. */
-final class Corrections {
+public final class Corrections {
   /** How long to wait for what a fenced node says of itself. */
   private static final Duration TESTIMONY = Duration.ofMillis(400);
 
@@ -80,7 +82,7 @@ final class Corrections {
   }
 
   /** Publishes the node that takes writes; false when that was not done. */
-  boolean adopt(Snapshot snapshot, Decision decision, long token) {
+  public boolean adopt(Snapshot snapshot, Decision decision, long token) {
     if (!means.leadership().leading() || hesitation.tooSoon() || decision.subject() == null) {
       return false;
     }

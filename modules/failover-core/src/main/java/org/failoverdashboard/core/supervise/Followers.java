@@ -16,6 +16,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.NodeObservations;
 import org.failoverdashboard.monitoring.api.Recovery;

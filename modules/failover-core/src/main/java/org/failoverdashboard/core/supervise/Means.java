@@ -9,6 +9,9 @@ import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Node;
@@ -47,7 +50,7 @@ public record Means(
     return new Switchover(claim, target, servers, report, failover(claim, report, counsel), time);
   }
 
-  Actor observer() {
+  public Actor observer() {
     return Actor.observer(watching.observer());
   }
 }

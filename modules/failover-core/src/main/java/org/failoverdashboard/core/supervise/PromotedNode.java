@@ -18,11 +18,11 @@ import org.failoverdashboard.regions.api.NodeId;
  * silence. That it refuses connections is proof all the same, as long as some other node answers,
  * which shows that it is not this observer that is cut off, and none of them streams from it.
  */
-final class PromotedNode {
+public final class PromotedNode {
   private PromotedNode() {}
 
   /** What is seen, were that node the primary. */
-  static ClusterObserved seen(Watching watching, ClusterObserved now, NodeId node) {
+  public static ClusterObserved seen(Watching watching, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
     Diagnosis diagnosis = watching.diagnosisOf(then);
     boolean dead = diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAll(then);

@@ -16,6 +16,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;

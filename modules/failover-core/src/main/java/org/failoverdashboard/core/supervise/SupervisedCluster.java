@@ -18,6 +18,11 @@ import org.failoverdashboard.core.plan.FailoverReport;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.DecisionPayload;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -45,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Who hesitates still looks, and tells what it sees. One thread calls all but what says
  * otherwise.
  */
-final class SupervisedCluster {
+public final class SupervisedCluster {
   /** A suspicion that has lasted so long is told as an incident; a hiccup is not. */
   private static final Duration TELL_AFTER = Duration.ofMillis(250);
 
@@ -175,7 +180,7 @@ final class SupervisedCluster {
   }
 
   /** A failover is about to begin. */
-  OpenIncident confirmed(Snapshot snapshot, Decision decision) {
+  public OpenIncident confirmed(Snapshot snapshot, Decision decision) {
     OpenIncident open = open(snapshot);
     open.suspected(snapshot.diagnosis());
     open.confirmed(decision, snapshot.diagnosis().evidence());
@@ -214,7 +219,7 @@ final class SupervisedCluster {
     return carriedOn(claim.incident(), claim.electorate().oldPrimaryName());
   }
 
-  OpenIncident carriedOn(UUID id, String primary) {
+  public OpenIncident carriedOn(UUID id, String primary) {
     OpenIncident open = incident;
     if (open == null || !open.id().equals(id)) {
       open = resumed(id, primary, OptionalLong.empty());
@@ -237,14 +242,14 @@ final class SupervisedCluster {
   }
 
   /** A switchover begins that somebody ordered. */
-  OpenIncident ordered(PlacedOrder ordered, Decision decision, Claim claim) {
+  public OpenIncident ordered(PlacedOrder ordered, Decision decision, Claim claim) {
     return ordered(ordered, decision, claim.incident(), claim.electorate().cluster());
   }
 
   /**
    * @param of the cluster as it was decided on
    */
-  OpenIncident ordered(PlacedOrder ordered, Decision decision, UUID id, Cluster of) {
+  public OpenIncident ordered(PlacedOrder ordered, Decision decision, UUID id, Cluster of) {
     String primary = Optional.ofNullable(of.primary()).flatMap(of::node).map(Node::name).orElse("");
     OptionalLong now = OptionalLong.of(means.time().nanoTime());
     OpenIncident open = resumed(id, primary, now);
@@ -265,12 +270,12 @@ final class SupervisedCluster {
     return observed().map(seen -> seen.observations().cluster().name()).orElse("");
   }
 
-  Optional<ClusterObserved> observed() {
+  public Optional<ClusterObserved> observed() {
     return means.watching().cluster(cluster);
   }
 
   /** Something was ordered and may not be done. */
-  void refused(PlacedOrder ordered, Decision decision) {
+  public void refused(PlacedOrder ordered, Decision decision) {
     means
         .journal()
         .write(
@@ -286,7 +291,7 @@ final class SupervisedCluster {
   }
 
   /** The failover has told everything there is to tell. */
-  void completed() {
+  public void completed() {
     OpenIncident open = incident;
     incident = null;
     if (open != null) {
@@ -296,7 +301,7 @@ final class SupervisedCluster {
   }
 
   /** Leaves a record of it, so that whoever leads by then ends it. */
-  void keep(OpenIncident open) {
+  public void keep(OpenIncident open) {
     if (open.kept()) {
       return;
     }
@@ -362,7 +367,7 @@ final class SupervisedCluster {
   }
 
   /** From here on nobody else of this observer begins with that failover. */
-  void at(Claim claim) {
+  public void at(Claim claim) {
     actingOn = claim;
     situation.failoverBegan(cluster);
   }
@@ -388,11 +393,11 @@ final class SupervisedCluster {
   }
 
   @FunctionalInterface
-  interface SwitchoverCourse {
+  public interface SwitchoverCourse {
     FailoverEnd of(Switchover switchover) throws InterruptedException;
   }
 
-  void switchOver(Claim claim, OpenIncident open, SwitchoverCourse course)
+  public void switchOver(Claim claim, OpenIncident open, SwitchoverCourse course)
       throws InterruptedException {
     Cluster of = claim.electorate().cluster();
     // A target that left the inventory meanwhile is not promoted any more: all is given back.

@@ -7,6 +7,7 @@ import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ClusterId;

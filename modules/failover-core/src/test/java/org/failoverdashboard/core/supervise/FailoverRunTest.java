@@ -13,6 +13,8 @@ import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.junit.jupiter.api.Test;

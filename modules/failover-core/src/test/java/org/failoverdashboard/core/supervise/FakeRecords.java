@@ -17,6 +17,12 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.supervise.fleet.Electors;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ClusterId;
@@ -25,19 +31,19 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** A control database in memory, with its lease: one token leads. */
-final class FakeRecords implements Records, Electors, Leadership {
-  final List<String> log = new ArrayList<>();
-  final Map<UUID, ToldIncident> open = new LinkedHashMap<>();
+public final class FakeRecords implements Records, Electors, Leadership {
+  public final List<String> log = new ArrayList<>();
+  public final Map<UUID, ToldIncident> open = new LinkedHashMap<>();
   final List<Vote> otherVotes = new ArrayList<>();
-  final Set<String> down = new HashSet<>();
-  final List<PlacedOrder> ordered = new ArrayList<>();
-  final List<Claim> running = new ArrayList<>();
-  final List<Leftover> leftovers = new ArrayList<>();
-  final Map<ClusterId, NodeId> promoting = new HashMap<>();
-  final Map<ClusterId, Duration> sinceLast = new HashMap<>();
-  final Set<ClusterId> suspected = new HashSet<>();
+  public final Set<String> down = new HashSet<>();
+  public final List<PlacedOrder> ordered = new ArrayList<>();
+  public final List<Claim> running = new ArrayList<>();
+  public final List<Leftover> leftovers = new ArrayList<>();
+  public final Map<ClusterId, NodeId> promoting = new HashMap<>();
+  public final Map<ClusterId, Duration> sinceLast = new HashMap<>();
+  public final Set<ClusterId> suspected = new HashSet<>();
   final Set<Integer> ambiguous = new HashSet<>();
-  final Set<Integer> leftWhole = new HashSet<>();
+  public final Set<Integer> leftWhole = new HashSet<>();
   final Set<Long> undone = new HashSet<>();
 
   /** Who was away, and still follows the one that was replaced then. */
@@ -47,15 +53,15 @@ final class FakeRecords implements Records, Electors, Leadership {
   final List<NodeId> askedOf = new ArrayList<>();
 
   String lastUpstream = "host=alpha";
-  boolean firstToSay = true;
+  public boolean firstToSay = true;
   @Nullable Claim claimed;
-  Progress progress = Progress.NONE;
-  long leads = 1;
-  long own = 1;
-  Runnable afterRecord = () -> {};
+  public Progress progress = Progress.NONE;
+  public long leads = 1;
+  public long own = 1;
+  public Runnable afterRecord = () -> {};
 
   /** The cluster is another than was decided on. */
-  boolean changed;
+  public boolean changed;
 
   @Override
   public Set<ClusterId> suspected() {

@@ -17,6 +17,9 @@ import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.fleet.FleetBrake;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -35,9 +38,9 @@ import org.failoverdashboard.regions.api.Time;
 import org.jspecify.annotations.Nullable;
 
 /** What one supervision sees, acts with and tells, in memory; it sees what its test says. */
-final class FakeRoom implements Watching, Together, ControlDatabase, Time {
+public final class FakeRoom implements Watching, Together, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
-  static final ClusterSupervisor.Bell NO_BELL =
+  public static final ClusterSupervisor.Bell NO_BELL =
       new ClusterSupervisor.Bell() {
         @Override
         public void ring() {}
@@ -48,36 +51,36 @@ final class FakeRoom implements Watching, Together, ControlDatabase, Time {
         }
       };
 
-  final FakeRecords records = new FakeRecords();
-  final FakeServers servers = new FakeServers();
-  final List<DomainEvent> told = new ArrayList<>();
-  TestCluster seen;
+  public final FakeRecords records = new FakeRecords();
+  public final FakeServers servers = new FakeServers();
+  public final List<DomainEvent> told = new ArrayList<>();
+  public TestCluster seen;
 
   /** Beside the one that is supervised. */
-  final Map<ClusterId, TestCluster> others = new HashMap<>();
+  public final Map<ClusterId, TestCluster> others = new HashMap<>();
 
-  final List<List<String>> looked = new ArrayList<>();
+  public final List<List<String>> looked = new ArrayList<>();
   final List<String> streaming = new ArrayList<>();
   boolean leftAlone;
-  Set<NodeId> replaced = Set.of();
+  public Set<NodeId> replaced = Set.of();
   final List<Duration> slept = new ArrayList<>();
   Runnable onLook = () -> {};
-  final List<ClusterObserved> fleet = new ArrayList<>();
-  List<Region> regions = List.of();
-  boolean blind;
+  public final List<ClusterObserved> fleet = new ArrayList<>();
+  public List<Region> regions = List.of();
+  public boolean blind;
 
   /** How often something was begun with several servers at once. */
   int begun;
 
   /** Whatever was observed, this is made of it; null for what it means. */
-  @Nullable Kind diagnosed;
+  public @Nullable Kind diagnosed;
 
-  State database = State.READY;
+  public State database = State.READY;
   private final Journal journal = new Journal(told::add, () -> new UUID(1, nextId()), this);
-  long nanos = TestCluster.NOW;
+  public long nanos = TestCluster.NOW;
   private long ids;
 
-  FakeRoom(TestCluster seen) {
+  public FakeRoom(TestCluster seen) {
     this.seen = seen;
   }
 
@@ -85,23 +88,23 @@ final class FakeRoom implements Watching, Together, ControlDatabase, Time {
     return ++ids;
   }
 
-  Journal journal() {
+  public Journal journal() {
     return journal;
   }
 
-  FleetBrake brake() {
+  public FleetBrake brake() {
     StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
     return new FleetBrake(brake, () -> regions, records, journal, Actor.observer("here"), this);
   }
 
   /** Of an observer that started a minute ago. */
-  Situation situation() {
+  public Situation situation() {
     Situation situation = new Situation(this, this, records, records, brake(), this);
     passes(Duration.ofMinutes(1));
     return situation;
   }
 
-  ClusterSupervisor supervisor() {
+  public ClusterSupervisor supervisor() {
     return supervisor(situation());
   }
 
@@ -115,19 +118,19 @@ final class FakeRoom implements Watching, Together, ControlDatabase, Time {
         NO_BELL);
   }
 
-  void passes(Duration time) {
+  public void passes(Duration time) {
     nanos += time.toNanos();
   }
 
-  Means means() {
+  public Means means() {
     return new Means(this, records, records, servers, this, journal, this, Patience.DEFAULT);
   }
 
-  Claim claim() {
+  public Claim claim() {
     return new Claim(new UUID(0, 7), new UUID(0, 8), 8, seen.electorate(), records.own);
   }
 
-  List<String> toldTypes() {
+  public List<String> toldTypes() {
     return told.stream().map(DomainEvent::type).toList();
   }
 
@@ -141,7 +144,7 @@ final class FakeRoom implements Watching, Together, ControlDatabase, Time {
     return blind ? Optional.empty() : Optional.of(observed(others.getOrDefault(id, seen)));
   }
 
-  ClusterObserved observed() {
+  public ClusterObserved observed() {
     return observed(seen);
   }
 

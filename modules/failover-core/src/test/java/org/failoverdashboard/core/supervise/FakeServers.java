@@ -16,16 +16,16 @@ import org.failoverdashboard.regions.api.Lsn;
 import org.failoverdashboard.regions.api.Node;
 
 /** Servers that do what is asked of them, but for those that are down, and write it down. */
-final class FakeServers implements Servers {
-  final List<String> log = new ArrayList<>();
-  final Set<String> down = new HashSet<>(Set.of("alpha"));
-  final Set<String> failing = new HashSet<>();
+public final class FakeServers implements Servers {
+  public final List<String> log = new ArrayList<>();
+  public final Set<String> down = new HashSet<>(Set.of("alpha"));
+  public final Set<String> failing = new HashSet<>();
   final Map<String, String> upstreams = new HashMap<>();
-  Consumer<String> onCall = what -> {};
+  public Consumer<String> onCall = what -> {};
   String followedBy = "";
   String database = "db";
   String manager = "";
-  Proof local = Proof.ACKNOWLEDGED;
+  public Proof local = Proof.ACKNOWLEDGED;
 
   private void done(String what, Node node) throws ServerException {
     onCall.accept(what + " " + node.name());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
 import org.failoverdashboard.regions.api.NodeId;
 import org.junit.jupiter.api.Test;
 

@@ -13,6 +13,8 @@ import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.FailureKind;
 import org.failoverdashboard.regions.api.Actor;

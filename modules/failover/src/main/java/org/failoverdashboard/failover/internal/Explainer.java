@@ -10,7 +10,7 @@ import org.failoverdashboard.core.domain.Quorum;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
 import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.Situation;
+import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.monitoring.api.Watching;

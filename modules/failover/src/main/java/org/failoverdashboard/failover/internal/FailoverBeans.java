@@ -23,6 +23,7 @@ import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
+import org.failoverdashboard.failover.internal.observers.Presence;
 import org.failoverdashboard.monitoring.api.NodeConnections;
 import org.failoverdashboard.monitoring.api.Simulations;
 import org.failoverdashboard.monitoring.api.Watching;

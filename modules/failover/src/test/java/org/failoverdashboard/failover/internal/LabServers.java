@@ -19,16 +19,16 @@ import org.failoverdashboard.regions.api.NodeId;
 import org.failoverdashboard.regions.api.Promotion;
 
 /** A lab's servers as the program knows them, and as their superuser does, behind all proxies. */
-final class LabServers {
+public final class LabServers {
   /** The driver asks for a WAL sender only of servers that it knows to have them. */
-  static final String AS_RECEIVER =
+  public static final String AS_RECEIVER =
       "assumeMinServerVersion=13&replication=database&preferQueryMode=simple";
 
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private LabServers() {}
 
-  static Node node(LabNode lab) {
+  public static Node node(LabNode lab) {
     UUID id = UUID.nameUUIDFromBytes(lab.name().getBytes(StandardCharsets.UTF_8));
     return new Node(
         new NodeId(id),
@@ -42,7 +42,7 @@ final class LabServers {
   }
 
   /** The first column of the first row; empty where there is none. */
-  static String ask(LabNode node, String question) throws SQLException {
+  public static String ask(LabNode node, String question) throws SQLException {
     try (Connection connection = node.server().connect("postgres");
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(question)) {
@@ -51,14 +51,14 @@ final class LabServers {
   }
 
   /** Asks until that is the answer. */
-  static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
+  public static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
     long limit = System.nanoTime() + PATIENCE.toNanos();
     while (!answer.equals(ask(node, question))) {
       assertThat(System.nanoTime() - limit).as(question).isNegative();
     }
   }
 
-  static void execute(LabNode node, String... commands) throws SQLException {
+  public static void execute(LabNode node, String... commands) throws SQLException {
     try (Connection connection = node.server().connect("postgres");
         Statement statement = connection.createStatement()) {
       for (String command : commands) {
@@ -68,12 +68,12 @@ final class LabServers {
   }
 
   /** One connection of that user to each node, kept open. */
-  static class Connections implements NodeConnections, AutoCloseable {
+  public static class Connections implements NodeConnections, AutoCloseable {
     private final Map<NodeId, Connection> open = new ConcurrentHashMap<>();
     private final String user;
     private final String password;
 
-    Connections(String user, String password) {
+    public Connections(String user, String password) {
       this.user = user;
       this.password = password;
     }
@@ -116,7 +116,7 @@ final class LabServers {
           password);
     }
 
-    Connection connect(Node node) throws SQLException {
+    public Connection connect(Node node) throws SQLException {
       return DriverManager.getConnection(
           "jdbc:postgresql://" + node.address() + "/postgres?ApplicationName=failover-dashboard",
           user,

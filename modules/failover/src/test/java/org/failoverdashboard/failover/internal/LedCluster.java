@@ -13,10 +13,16 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.supervise.Journal;
+import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.internal.ledger.JdbcLedger;
+import org.failoverdashboard.failover.internal.observers.Lease;
+import org.failoverdashboard.failover.internal.orders.OperationReader;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.failover.internal.orders.OrderCheck;
+import org.failoverdashboard.failover.internal.orders.RecordedOrders;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.Cluster;
@@ -32,13 +38,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** That cluster with an observer that leads, and people who order. */
-abstract class LedCluster extends OneCluster {
-  static final Actor ADMIN = Actor.person("admin");
+public abstract class LedCluster extends OneCluster {
+  public static final Actor ADMIN = Actor.person("admin");
 
-  final List<DomainEvent> events = new ArrayList<>();
-  EventStore history = (_, _) -> {};
-  Lease lease;
-  Outcome foreseen = Outcome.REFUSE;
+  public final List<DomainEvent> events = new ArrayList<>();
+  public EventStore history = (_, _) -> {};
+  public Lease lease;
+  public Outcome foreseen = Outcome.REFUSE;
 
   @BeforeEach
   void aLeader() throws SQLException {
@@ -48,27 +54,27 @@ abstract class LedCluster extends OneCluster {
     history = (_, _) -> {};
   }
 
-  static Request switchover(@Nullable String target, String reason) {
+  public static Request switchover(@Nullable String target, String reason) {
     return new Request("orders", Kind.SWITCHOVER, target, List.of(), reason);
   }
 
-  Operation operation(UUID id) {
+  public Operation operation(UUID id) {
     return orders().operation(id).orElseThrow();
   }
 
-  Claim claim(UUID id) throws LedgerException {
+  public Claim claim(UUID id) throws LedgerException {
     Electorate electorate =
         new Electorate(known(), old.id(), new Lsn(1000), 1, CommitWait.UNKNOWN, false, null);
     return ledger()
         .claim(id, new UUID(0, 8), electorate, decision(Outcome.SWITCH_OVER), lease.token());
   }
 
-  Decision decision(Outcome outcome) {
+  public Decision decision(Outcome outcome) {
     return new Decision(
         "a-rule", outcome, "because", heir.id(), List.of(), null, List.of(), List.of(), List.of());
   }
 
-  JdbcLedger ledger() {
+  public JdbcLedger ledger() {
     return new JdbcLedger(
         database,
         lease.holder(),
@@ -79,7 +85,7 @@ abstract class LedCluster extends OneCluster {
         Thread.ofVirtual().factory());
   }
 
-  RecordedOrders orders() {
+  public RecordedOrders orders() {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
     return new RecordedOrders(
@@ -93,7 +99,7 @@ abstract class LedCluster extends OneCluster {
         () -> {});
   }
 
-  Cluster known() {
+  public Cluster known() {
     return new Cluster(
         new ClusterId(CLUSTER),
         "orders",

@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.domain.WaitForNobody;
-import org.failoverdashboard.core.supervise.Leadership;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.monitoring.api.ClusterObservations;
 import org.failoverdashboard.monitoring.api.ClusterObserved;
 import org.failoverdashboard.monitoring.api.Diagnosis;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The observer {@code here}, which leads, and sees clusters as a test says. */
 @FunctionalInterface
-interface Lookout extends Watching, Leadership {
+public interface Lookout extends Watching, Leadership {
   @Override
   default Optional<ClusterObserved> cluster(ClusterId id) {
     return all().stream().filter(seen -> seen.observations().cluster().id().equals(id)).findFirst();

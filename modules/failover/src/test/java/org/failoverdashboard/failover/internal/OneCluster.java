@@ -18,13 +18,13 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /** A real control database with a cluster of a primary {@code old} and a standby {@code heir}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class OneCluster {
-  static final UUID CLUSTER = new UUID(0, 100);
+public abstract class OneCluster {
+  public static final UUID CLUSTER = new UUID(0, 100);
 
-  final Node old = node("old", 1);
-  final Node heir = node("heir", 2);
-  ControlPostgres control;
-  PGSimpleDataSource database;
+  public final Node old = node("old", 1);
+  public final Node heir = node("heir", 2);
+  public ControlPostgres control;
+  public PGSimpleDataSource database;
 
   @BeforeAll
   void start(@TempDir Path directory) {
@@ -54,7 +54,7 @@ abstract class OneCluster {
     }
   }
 
-  static Node node(String name, int number) {
+  public static Node node(String name, int number) {
     HostPort address = new HostPort(name, 5432);
     NodeId id = new NodeId(new UUID(0, number));
     return new Node(id, name, "here", address, address, Promotion.ALLOWED, 0, false);

@@ -6,8 +6,8 @@ import org.failoverdashboard.regions.api.SystemTime;
 import org.failoverdashboard.regions.api.Time;
 
 /** The wall clock of the control database, and a monotonic one that moves when a test says so. */
-final class PassingTime implements Time {
-  Duration passed = Duration.ZERO;
+public final class PassingTime implements Time {
+  public Duration passed = Duration.ZERO;
 
   @Override
   public Instant now() {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.core.supervise.RejoinAction;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.regions.api.DomainEvent;
 import org.failoverdashboard.regions.api.Region;
 import org.failoverdashboard.simulation.net.HostNetwork;

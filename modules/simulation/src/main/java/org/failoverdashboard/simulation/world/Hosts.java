@@ -2,7 +2,7 @@ package org.failoverdashboard.simulation.world;
 
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.failoverdashboard.core.supervise.RejoinAction;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.Node;
 import org.failoverdashboard.simulation.postgres.Server;

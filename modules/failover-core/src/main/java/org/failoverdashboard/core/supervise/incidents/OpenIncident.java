@@ -1,0 +1,379 @@
+package org.failoverdashboard.core.supervise.incidents;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Loss;
+import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An incident that has not ended. Its first phase is told only once the suspicion has lasted or is
+ * confirmed, so that a hiccup leaves no trace; it is then told with its true age.
+ */
+public final class OpenIncident {
+  /** Its kind, as history reads it, where the primary answers and writes do not come through. */
+  private static final String STALL = "STALL";
+
+  private final UUID id;
+  private final String cluster;
+  private final String primary;
+  private final String region;
+  private final OptionalLong sinceNanos;
+  private OptionalLong outageSinceNanos;
+  private final Actor observer;
+  private final Journal journal;
+  private final Set<IncidentPhase> told = EnumSet.noneOf(IncidentPhase.class);
+  private String blockedBy = "";
+  private boolean kept;
+  private boolean endsHere;
+
+  /**
+   * @param primary name of the node that is suspected; empty when the cluster has none
+   * @param region where that one stands; empty where that is told already
+   * @param sinceNanos when it stopped being usable; empty where this observer did not see it
+   */
+  public OpenIncident(
+      UUID id,
+      String cluster,
+      String primary,
+      String region,
+      OptionalLong sinceNanos,
+      Actor observer,
+      Journal journal) {
+    this.id = id;
+    this.cluster = cluster;
+    this.primary = primary;
+    this.region = region;
+    this.sinceNanos = sinceNanos;
+    this.outageSinceNanos = sinceNanos;
+    this.observer = observer;
+    this.journal = journal;
+  }
+
+  public UUID id() {
+    return id;
+  }
+
+  /** Whether it has lasted for so long; one that was carried on has. */
+  public boolean lasts(Duration atLeast) {
+    return sinceNanos.isEmpty() || journal.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
+  }
+
+  /**
+   * With its age in ms, where this observer saw it begin. Otherwise whoever reads it goes by the
+   * times of its events: a clock that began at a takeover would make every outage too short.
+   */
+  Map<String, Object> aged(Map<String, Object> payload) {
+    return with("elapsed_ms", sinceNanos, payload);
+  }
+
+  /** From here on nobody can write: the outage of a planned change begins after its incident. */
+  void outageBegins() {
+    outageSinceNanos = OptionalLong.of(journal.nanoTime());
+  }
+
+  /** An outage that was seen to begin a moment ago; told again it stays as it was. */
+  public void outageBegan(OptionalLong nanos) {
+    if (!told.contains(IncidentPhase.QUIESCED)) {
+      outageSinceNanos = OptionalLong.of(nanos.orElseGet(journal::nanoTime));
+    }
+  }
+
+  /** With the time in ms for which nobody could write, where this observer saw that begin. */
+  public Map<String, Object> withOutage(String name, Map<String, Object> payload) {
+    return with(name, outageSinceNanos, payload);
+  }
+
+  private Map<String, Object> with(String name, OptionalLong since, Map<String, Object> payload) {
+    Map<String, Object> all = new HashMap<>(payload);
+    since.ifPresent(nanos -> all.put(name, (journal.nanoTime() - nanos) / 1e6));
+    return all;
+  }
+
+  public boolean told() {
+    return !told.isEmpty();
+  }
+
+  /** Name of the node that is suspected; empty when the cluster has none. */
+  public String primary() {
+    return primary;
+  }
+
+  /** Whether the records know of it. */
+  public boolean kept() {
+    return kept;
+  }
+
+  public void keep(boolean now) {
+    kept = now;
+  }
+
+  /** Whether this observer ends it, whoever leads by then: nobody else may have heard of it. */
+  public boolean endsHere() {
+    return endsHere;
+  }
+
+  /** It was told while it could not be recorded. */
+  public void endHere() {
+    endsHere = true;
+  }
+
+  /** Whether its new primary writes, and waits for a standby to confirm that. */
+  public boolean awaitsStandby() {
+    return told.contains(IncidentPhase.AWAITING_STANDBY) && !told.contains(IncidentPhase.WRITABLE);
+  }
+
+  /** Whoever led before has told the beginning already. */
+  public void carriedOn() {
+    told.add(IncidentPhase.SUSPECTED);
+  }
+
+  public void suspected(Diagnosis diagnosis) {
+    suspected(
+        diagnosis.evidence(),
+        diagnosis.kind() == Kind.COMMITS_STALLED || diagnosis.kind() == Kind.WRITES_STALLED
+            ? Map.of("kind", STALL)
+            : Map.of());
+  }
+
+  private void suspected(String evidence, Map<String, Object> more) {
+    if (told.add(IncidentPhase.SUSPECTED)) {
+      Map<String, Object> payload = new HashMap<>(more);
+      payload.putAll(
+          Map.of("elapsed_ms", 0.0, "primary", primary, "region", region, "evidence", evidence));
+      journal.write(
+          id,
+          cluster,
+          type(IncidentPhase.SUSPECTED),
+          journal.at(sinceNanos.orElseGet(journal::nanoTime)),
+          observer,
+          id,
+          evidence,
+          payload);
+    }
+  }
+
+  public void confirmed(Decision decision, String evidence) {
+    Map<String, Object> payload = DecisionPayload.of(decision);
+    payload.put("evidence", evidence);
+    phase(IncidentPhase.CONFIRMED, Actor.rule(decision.rule()), decision.reason(), payload);
+  }
+
+  public void phase(IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
+    if (!told.add(phase)) {
+      return;
+    }
+    write(phase, actor, reason, aged(payload));
+  }
+
+  /**
+   * Told anew when another rule forbids it, other guards do, or it passes by itself now: the same
+   * speak at every look.
+   *
+   * @param actsIn after how long the program fails over by itself; empty where it does not
+   */
+  public void blocked(Decision decision, Optional<Duration> actsIn) {
+    List<String> guards = decision.vetoes().stream().map(Veto::guard).toList();
+    Map<String, Object> payload = DecisionPayload.of(decision);
+    actsIn.ifPresent(time -> payload.put("acts_in_ms", time.toMillis()));
+    String by = decision.rule() + guards + actsIn.isPresent();
+    blocked(by, decision.rule(), decision.reason(), payload);
+  }
+
+  public void blocked(String rule, String reason, Map<String, Object> payload) {
+    blocked(rule, rule, reason, payload);
+  }
+
+  public boolean isBlocked() {
+    return !blockedBy.isEmpty();
+  }
+
+  private void blocked(String by, String rule, String reason, Map<String, Object> payload) {
+    suspected(reason, Map.of());
+    if (by.equals(blockedBy)) {
+      return;
+    }
+    blockedBy = by;
+    Map<String, Object> all = aged(payload);
+    all.put("rule", rule);
+    all.put("reason", reason);
+    write(IncidentPhase.BLOCKED, Actor.rule(rule), reason, all);
+  }
+
+  private void write(IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
+    if (phase == IncidentPhase.ORDERED) {
+      journal.begin(id, cluster, type(phase), actor, reason, payload);
+    } else {
+      journal.write(cluster, type(phase), actor, id, reason, payload);
+    }
+  }
+
+  /** The type of the event that tells a phase. */
+  public static String type(IncidentPhase phase) {
+    return "incident." + phase.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** How its failover goes on becomes a part of it. */
+  public SwitchoverReport report(String of, long term) {
+    return new PhaseReport(this, of, term);
+  }
+
+  /** Tells an incident how its failover goes on. */
+  private static final class PhaseReport implements SwitchoverReport {
+    private final OpenIncident incident;
+    private final Journal journal;
+    private final String cluster;
+    private final long term;
+    private final Actor observer;
+
+    PhaseReport(OpenIncident incident, String cluster, long term) {
+      this.incident = incident;
+      this.journal = incident.journal;
+      this.cluster = cluster;
+      this.term = term;
+      this.observer = incident.observer;
+    }
+
+    @Override
+    public void intended(Step step, Collection<Node> nodes) {
+      if (step == Step.QUIESCE) {
+        incident.outageBegins();
+      }
+      step("failover.step_intended", step, names(nodes), "about to take the step " + step);
+    }
+
+    @Override
+    public void failed(Step step, Node node, String reason) {
+      step("failover.step_failed", step, List.of(node.name()), reason);
+    }
+
+    private void step(String type, Step step, List<String> nodes, String reason) {
+      Map<String, Object> payload =
+          incident.aged(Map.of("step", step.name(), "nodes", nodes, "term", term));
+      journal.write(cluster, type, observer, incident.id(), reason, payload);
+    }
+
+    @Override
+    public void fenced(String how) {
+      incident.phase(IncidentPhase.FENCED, observer, how, Map.of("how", how));
+    }
+
+    @Override
+    public void notFenced(String why) {
+      incident.phase(
+          IncidentPhase.NOT_FENCED,
+          observer,
+          "the old primary may still acknowledge writes: " + why,
+          Map.of());
+    }
+
+    @Override
+    public void promoted(Node node, Servers.Promoted promoted, @Nullable Loss loss) {
+      Map<String, Object> payload = new HashMap<>();
+      payload.put("node", node.name());
+      payload.put("timeline", promoted.timeline());
+      payload.put("lsn", promoted.position().toString());
+      if (loss != null) {
+        // That no byte is known to be missing proves nothing where some may be.
+        if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {
+          payload.put("loss_bytes", loss.bytes());
+        }
+        payload.put("loss", loss.sentence());
+        payload.put("loss_excluded", !loss.isAtRisk());
+      }
+      incident.phase(
+          IncidentPhase.PROMOTED,
+          observer,
+          node.name() + " is the primary of term " + term,
+          payload);
+    }
+
+    @Override
+    public void writable(Node node) {
+      incident.phase(
+          IncidentPhase.WRITABLE,
+          observer,
+          node.name() + " has acknowledged a write",
+          incident.withOutage("rto_ms", Map.of("node", node.name())));
+    }
+
+    @Override
+    public void quiesced(Node primary, Lsn end) {
+      incident.phase(
+          IncidentPhase.QUIESCED,
+          observer,
+          primary.name() + " takes no more writes; its WAL ends at " + end,
+          Map.of("node", primary.name(), "lsn", end.toString()));
+    }
+
+    @Override
+    public void released(Node primary, String reason) {
+      incident.phase(
+          IncidentPhase.RESTORED,
+          observer,
+          primary.name() + " takes writes again: " + reason,
+          incident.withOutage("outage_ms", Map.of("node", primary.name())));
+    }
+
+    @Override
+    public void awaitingStandby(Node node) {
+      incident.phase(
+          IncidentPhase.AWAITING_STANDBY,
+          observer,
+          node.name()
+              + " writes, and its commits wait for a synchronous standby: none can stream from it"
+              + " yet",
+          Map.of("node", node.name()));
+    }
+
+    @Override
+    public void published(Node node) {
+      incident.phase(
+          IncidentPhase.PUBLISHED,
+          observer,
+          node.name() + " is published as the primary",
+          Map.of("node", node.name(), "term", term));
+    }
+
+    @Override
+    public void streamingAgain(Collection<Node> streaming, Collection<Node> missing) {
+      incident.phase(
+          IncidentPhase.STREAMING_AGAIN,
+          observer,
+          streams(names(streaming), names(missing)),
+          Map.of("nodes", names(streaming), "missing", names(missing)));
+    }
+
+    private static String streams(List<String> streaming, List<String> missing) {
+      if (!missing.isEmpty()) {
+        return "stream: " + streaming + "; do not stream yet: " + missing;
+      }
+      return streaming.isEmpty()
+          ? "there is no other standby to follow"
+          : "every reachable standby streams: " + String.join(", ", streaming);
+    }
+
+    private static List<String> names(Collection<Node> nodes) {
+      return nodes.stream().map(Node::name).sorted().toList();
+    }
+  }
+}

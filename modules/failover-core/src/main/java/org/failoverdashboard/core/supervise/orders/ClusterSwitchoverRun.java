@@ -1,0 +1,406 @@
+package org.failoverdashboard.core.supervise.orders;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
+import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
+import org.failoverdashboard.core.domain.StandbyConfig;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.core.supervise.Means;
+import org.failoverdashboard.core.supervise.SupervisedCluster;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the writes of a main cluster to its standby cluster. Patroni demotes and promotes a cluster
+ * when its dynamic configuration says so ({@code process_healthy_cluster} in its {@code
+ * patroni/ha.py}).
+ *
+ * <pre>
+ * step      what Patroni is told                          until                          or else
+ * AIMED     the standby cluster follows the primary       it streams from there          BACK
+ * DEMOTED   the main cluster follows the standby cluster  that has all it acknowledged   BACK
+ * PROMOTED  the standby cluster is the main one           it takes writes                again
+ * BACK      the main cluster is the main one              it takes writes                again
+ * </pre>
+ *
+ * <p>Invariant: a step is recorded before Patroni is told, and of PROMOTED and BACK only one ever
+ * is. So whoever leads next goes on with it, and never do both clusters take writes.
+ */
+final class ClusterSwitchoverRun {
+  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
+  private static final Duration BETWEEN_REQUESTS = Duration.ofSeconds(5);
+
+  /** A receiver that lost its sender tries again after 5 s, by default. */
+  private static final Duration AIMING = Duration.ofSeconds(30);
+
+  /** Nobody writes meanwhile; the old primary has to start, and replay since its checkpoint. */
+  private static final Duration CATCHING_UP = Duration.ofMinutes(2);
+
+  private static final Duration SETTLING = Duration.ofMinutes(1);
+
+  /** Somebody has to see to it then. */
+  private static final Duration LONGEST = Duration.ofHours(1);
+
+  private final Means means;
+  private final Situation situation;
+  private final SupervisedCluster state;
+  private final Orders orders;
+
+  ClusterSwitchoverRun(Means means, Situation situation, SupervisedCluster state, Orders orders) {
+    this.means = means;
+    this.situation = situation;
+    this.state = state;
+    this.orders = orders;
+  }
+
+  /** Begins, or goes on with what another observer began. */
+  void carryOut(PlacedOrder ordered, ClusterSwitchover across, ClusterObserved seen)
+      throws InterruptedException {
+    ClusterObserved standby = means.watching().cluster(across.to()).orElse(null);
+    if (standby == null || !looked(seen) || !looked(standby)) {
+      return; // It is offered again until it has expired.
+    }
+    long token = means.leadership().token();
+    Begun begun = across.begun();
+    try {
+      if (begun == null) {
+        begin(ordered, across, situation.snapshot(seen), standby.observations(), token);
+      } else {
+        NodeObservations led = seen.observations().node(begun.leader()).orElse(null);
+        if (led == null) {
+          String why = "the server that led is not in the inventory any more: see who leads";
+          means
+              .records()
+              .answer(ordered, ClusterSwitchoverRules.ended(Outcome.NOTHING, why), token);
+          return;
+        }
+        // Whoever wanted it an hour ago may not want it now: from PROMOTED on there is no way back.
+        Begun now = across.late() && begun.step() != Step.PROMOTED ? begun.at(Step.BACK) : begun;
+        means.records().intend(ordered, now, token);
+        OpenIncident open = state.carriedOn(begun.incident(), led.node().name());
+        new Course(ordered.at(now), across.to(), now, open, token).follow();
+      }
+    } catch (LedgerException notNow) {
+      // Whoever leads goes on with the step that is recorded.
+    }
+  }
+
+  private static boolean looked(ClusterObserved at) {
+    return at.observations().nodes().stream().allMatch(node -> node.latest() != null);
+  }
+
+  private void begin(
+      PlacedOrder ordered,
+      ClusterSwitchover across,
+      Snapshot snapshot,
+      ClusterObservations standby,
+      long token)
+      throws LedgerException, InterruptedException {
+    Cluster main = snapshot.observations().cluster();
+    PatroniCluster says = means.patroni().look(main);
+    PatroniCluster other = means.patroni().look(standby.cluster());
+    Decision decision = ClusterSwitchoverRules.decide(snapshot, says, new Side(standby, other));
+    StandbyConfig before = StandbyConfig.of(means.patroni().config(standby.cluster())).orElse(null);
+    Node leader = says.leader(main).orElse(null);
+    if (decision.outcome() == Outcome.REFUSE) {
+      orders.refuse(ordered, decision, token);
+    } else if (before != null && leader != null) {
+      Begun begun = new Begun(Step.AIMED, means.journal().newId(), leader.id(), before);
+      means.records().intend(ordered, begun, token);
+      OpenIncident open = state.ordered(ordered, decision, begun.incident(), main);
+      // Whoever leads after this observer ends it.
+      state.keep(open);
+      new Course(ordered.at(begun), across.to(), begun, open, token).follow();
+    }
+  }
+
+  @FunctionalInterface
+  private interface Reached {
+    boolean now() throws InterruptedException;
+  }
+
+  /** From the step that is recorded to the end. */
+  private final class Course {
+    private final ClusterId main;
+    private final ClusterId standby;
+    private final OpenIncident open;
+    private final SwitchoverReport report;
+    private final long token;
+
+    /** With the step that is recorded. */
+    private PlacedOrder ordered;
+
+    /** With the step that is taken. */
+    private Begun at;
+
+    private String givenUp = "it was given up";
+
+    Course(PlacedOrder ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
+      this.main = ordered.cluster();
+      this.standby = standby;
+      this.open = open;
+      this.report = open.report(seen(main).cluster().name(), seen(main).cluster().term());
+      this.token = token;
+      this.ordered = ordered;
+      this.at = at;
+    }
+
+    void follow() throws LedgerException, InterruptedException {
+      if (at.step() == Step.AIMED) {
+        HostPort primary = seen(main).node(at.leader()).orElseThrow().node().replicationAddress();
+        boolean streams =
+            until(
+                AIMING,
+                standby,
+                StandbyConfig.following(primary).redirection(),
+                () ->
+                    ClusterSwitchoverRules.follower(seen(standby), primary).isPresent()
+                        && stillLeads());
+        next(streams, Step.DEMOTED, "did not stream from the primary itself", AIMING);
+      }
+      if (at.step() == Step.DEMOTED) {
+        Map<String, @Nullable Object> demotion = at.before().turned(leaderFirst()).demotion();
+        boolean received = until(CATCHING_UP, main, demotion, this::received);
+        next(received, Step.PROMOTED, "did not have all that was acknowledged", CATCHING_UP);
+      }
+      if (at.step() == Step.PROMOTED) {
+        promote();
+      } else {
+        goBack();
+      }
+    }
+
+    private void next(boolean reached, Step next, String otherwise, Duration limit) {
+      at = at.at(reached ? next : Step.BACK);
+      givenUp =
+          "%s %s within %d s"
+              .formatted(seen(standby).cluster().name(), otherwise, limit.toSeconds());
+    }
+
+    private ClusterObservations seen(ClusterId cluster) {
+      return means.watching().cluster(cluster).orElseThrow().observations();
+    }
+
+    /** Whoever was promoted meanwhile may have acknowledged more. */
+    private boolean stillLeads() throws InterruptedException {
+      Cluster cluster = seen(main).cluster();
+      return means
+          .patroni()
+          .look(cluster)
+          .leader(cluster)
+          .filter(node -> node.id().equals(at.leader()))
+          .isPresent();
+    }
+
+    private List<Node> leaderFirst() throws InterruptedException {
+      Cluster cluster = seen(standby).cluster();
+      Node leader = means.patroni().look(cluster).leader(cluster).orElse(null);
+      return cluster.nodes().stream()
+          .sorted(Comparator.comparing(node -> !node.equals(leader)))
+          .toList();
+    }
+
+    private boolean received() throws InterruptedException {
+      NodeObservations old = seen(main).node(at.leader()).orElseThrow();
+      if (!old.takesWrites()) {
+        open.outageBegan(old.unusableSince());
+        open.phase(
+            IncidentPhase.QUIESCED,
+            means.observer(),
+            old.node().name() + " takes no more writes",
+            Map.of("node", old.node().name()));
+      }
+      return ClusterSwitchoverRules.received(seen(main), at.leader(), heir()) && stillLeads();
+    }
+
+    /** Whom Patroni would promote, alone; nobody while it is paused or silent, and would not. */
+    private ClusterObservations heir() throws InterruptedException {
+      ClusterObservations seen = seen(standby);
+      PatroniCluster says = means.patroni().look(seen.cluster());
+      return new ClusterObservations(
+          seen.cluster(),
+          says.leader(seen.cluster()).filter(_ -> !says.paused()).stream()
+              .flatMap(node -> seen.node(node.id()).stream())
+              .toList());
+    }
+
+    private void promote() throws LedgerException, InterruptedException {
+      Node writer = lead(standby, at.before().promotion(), main);
+      if (writer == null) {
+        return;
+      }
+      means.records().withdraw(main, token);
+      open.phase(
+          IncidentPhase.WRITABLE,
+          means.observer(),
+          writer.name() + " takes writes",
+          open.withOutage("rto_ms", Map.of("node", writer.name())));
+      Cluster old = seen(main).cluster();
+      String slot = at.before().slot();
+      boolean released =
+          slot == null
+              || until(SETTLING, main, Map.of(), () -> !means.patroni().config(old).isEmpty());
+      Map<String, @Nullable Object> release =
+          at.before().release(means.patroni().config(old)).orElse(null);
+      if (release != null) {
+        released = until(SETTLING, main, release, () -> true);
+      }
+      Node follower = old.node(at.leader()).orElseThrow();
+      boolean streams = until(SETTLING, main, Map.of(), () -> follows(writer));
+      report.streamingAgain(
+          streams ? List.of(follower) : List.of(), streams ? List.of() : List.of(follower));
+      state.completed();
+      end(
+          Outcome.SWITCH_OVER,
+          "%s is the main cluster, and %s takes writes%s%s"
+              .formatted(
+                  seen(standby).cluster().name(),
+                  writer.name(),
+                  streams ? "" : "; " + follower.name() + " does not stream from there yet",
+                  released
+                      ? ""
+                      : "; take %s out of the slots of %s, where it keeps WAL"
+                          .formatted(slot, old.name())));
+    }
+
+    private boolean follows(Node writer) {
+      int timeline =
+          seen(standby)
+              .node(writer.id())
+              .flatMap(NodeObservations::current)
+              .map(ServerState::timeline)
+              .orElse(0);
+      return writer.id().equals(seen(standby).cluster().primary())
+          && seen(main).cluster().primary() == null
+          && seen(main)
+              .node(at.leader())
+              .flatMap(NodeObservations::current)
+              .map(ServerState::receiver)
+              .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
+              .isPresent();
+    }
+
+    private void goBack() throws LedgerException, InterruptedException {
+      Node writer = lead(main, StandbyConfig.mainCluster(), standby);
+      if (writer != null) {
+        boolean redirected = until(SETTLING, standby, at.before().redirection(), () -> true);
+        open.outageBegan(OptionalLong.empty());
+        report.released(writer, givenUp);
+        state.completed();
+        end(
+            Outcome.NOTHING,
+            "%s; %s takes writes as before%s"
+                .formatted(
+                    givenUp,
+                    writer.name(),
+                    redirected
+                        ? ""
+                        : ", and %s still follows that server itself: see its standby_cluster"
+                            .formatted(seen(standby).cluster().name())));
+      }
+    }
+
+    /** Somebody else has decided meanwhile who takes writes, maybe for hours. */
+    private boolean isOverruled() {
+      return writer(at.step() == Step.PROMOTED ? main : standby) != null;
+    }
+
+    private @Nullable Node writer(ClusterId cluster) {
+      return ClusterSwitchoverRules.writer(seen(cluster)).orElse(null);
+    }
+
+    /**
+     * Has a cluster take writes, as long as the other one does not: somebody may have changed both
+     * since this was recorded.
+     *
+     * @return who does; null where it came to nothing, which is told
+     */
+    private @Nullable Node lead(
+        ClusterId cluster, Map<String, @Nullable Object> config, ClusterId other)
+        throws LedgerException, InterruptedException {
+      if (writer(other) == null) {
+        until(LONGEST, cluster, config, () -> writer(cluster) != null || writer(other) != null);
+      }
+      Node stray = writer(other);
+      Node writer = writer(cluster);
+      if (stray == null && writer != null) {
+        return writer;
+      }
+      String why =
+          stray == null
+              ? seen(cluster).cluster().name() + " takes no writes"
+              : stray.name() + " takes writes, and was not told to";
+      open.blocked(ClusterSwitchoverRules.RULE, why, Map.of());
+      state.keep(open);
+      end(Outcome.NOTHING, why + ": see who leads, and what Patroni says of standby_cluster");
+      return null;
+    }
+
+    /**
+     * Tells Patroni until it has taken it, and waits for what is to come of that.
+     *
+     * @param config empty where it was told already
+     */
+    private boolean until(
+        Duration limit, ClusterId cluster, Map<String, @Nullable Object> config, Reached reached)
+        throws LedgerException, InterruptedException {
+      long begun = means.time().nanoTime();
+      long next = begun;
+      boolean told = config.isEmpty();
+      for (long now = begun; now - begun < limit.toNanos(); now = means.time().nanoTime()) {
+        if (!means.leadership().leading() || means.leadership().token() != token) {
+          throw new LedgerException(LedgerException.Kind.NOT_LEADING, "another observer leads");
+        }
+        if (!told && isOverruled()) {
+          return false;
+        }
+        if (!told && now - next >= 0) {
+          told = tell(cluster, config);
+          next = now + BETWEEN_REQUESTS.toNanos();
+        }
+        if (told && reached.now()) {
+          return true;
+        }
+        means.time().sleep(BETWEEN_LOOKS);
+      }
+      return false;
+    }
+
+    /** Whoever was paused between the record and the request does not send it any more. */
+    private boolean tell(ClusterId cluster, Map<String, @Nullable Object> config)
+        throws LedgerException, InterruptedException {
+      Cluster of = seen(cluster).cluster();
+      Node leader = means.patroni().look(of).leader(of).orElse(null);
+      long before = means.time().nanoTime();
+      means.records().intend(ordered, at, token);
+      ordered = ordered.at(at);
+      return means.time().nanoTime() - before < means.patience().intent().toNanos()
+          && means.patroni().change(of, leader, config).done();
+    }
+
+    private void end(Outcome outcome, String words) throws LedgerException {
+      means.records().answer(ordered, ClusterSwitchoverRules.ended(outcome, words), token);
+    }
+  }
+}

@@ -1,0 +1,456 @@
+package org.failoverdashboard.core.supervise.rejoin;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.domain.LostStandby;
+import org.failoverdashboard.core.domain.StandbyName;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.Records;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.OpenIncident;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.ProbeResult;
+import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.Succession;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings old primaries, promoted ones that were passed over, and standbys that went on with an old
+ * primary, back as standbys, by the admin's command, and says when one has come back. Whoever may
+ * hold the only copy of acknowledged rows is left to people, since the command may rewind it in
+ * place: such a standby, and a primary that was fenced without a failover.
+ *
+ * <p>Invariants: a node that takes writes is never touched here; it is fenced first. And none is
+ * touched because a failover cut it: it would confirm again what the primary that is being replaced
+ * writes. So what is seen is seen before it is asked whether a failover runs, and a later term than
+ * the one that is seen makes it worthless; and a failover that begins while a command runs leaves
+ * its node alone, until the command has started it as a standby.
+ */
+public final class Rejoiner {
+  /** A base copy takes cores, disks and lines; the first writes on the new primary come first. */
+  private static final Duration CALM = Duration.ofSeconds(1);
+
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+
+  /**
+   * A node that has to be made a standby anew.
+   *
+   * @param applicationName by which it has to stream from the primary
+   * @param incident what its events belong to; null when there is none
+   * @param why beside its having been a primary; empty for that alone
+   * @param onlyCopy whether people have to see first which rows are on it alone
+   */
+  private record Stranded(
+      Cluster cluster,
+      Node node,
+      Node primary,
+      String applicationName,
+      @Nullable UUID incident,
+      String why,
+      boolean onlyCopy) {}
+
+  /**
+   * @param pause until the next attempt
+   * @param sinceNanos from where on it counts: a command may take hours, and so may the replay
+   * @param last null before the first
+   * @param comesBack whether the node was seen starting or replaying since
+   */
+  private record Attempts(
+      Duration pause, long sinceNanos, @Nullable Attempt last, boolean comesBack) {
+    Attempts next(Attempt attempt) {
+      Duration doubled = pause.equals(CALM) ? FIRST_PAUSE : pause.multipliedBy(2);
+      Duration next = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
+      return new Attempts(next, attempt.begunNanos(), attempt, false);
+    }
+
+    Attempts ended(long nowNanos) {
+      return new Attempts(pause, nowNanos, last, comesBack);
+    }
+
+    Attempts comingBack(long nowNanos) {
+      return new Attempts(pause, nowNanos, last, true);
+    }
+  }
+
+  /**
+   * @param primary whose standby the node was to become
+   */
+  private record Attempt(long begunNanos, NodeId primary) {}
+
+  private final Records records;
+  private final Watching watching;
+  private final Leadership leadership;
+  private final Situation situation;
+  private final Preflight preflight;
+  private final Optional<RejoinAction> rejoinAction;
+  private final Journal journal;
+  private final Time time;
+  private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
+
+  /** When the command began that works on a node. One that only fails to return is not here. */
+  private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
+
+  /**
+   * @param rejoining empty when nothing is configured: then people are told what to do
+   */
+  public Rejoiner(
+      Records records,
+      Watching watching,
+      Leadership leadership,
+      Situation situation,
+      Preflight preflight,
+      Optional<RejoinAction> rejoinAction,
+      Journal journal,
+      Time time) {
+    this.records = records;
+    this.watching = watching;
+    this.leadership = leadership;
+    this.situation = situation;
+    this.preflight = preflight;
+    this.rejoinAction = rejoinAction;
+    this.journal = journal;
+    this.time = time;
+  }
+
+  /**
+   * Looks after everyone that does not stream yet. Also an observer that does not lead has to know
+   * who that is: it shows people what it sees, and may have been started since.
+   */
+  public void tend() throws LedgerException {
+    List<ClusterObservations> seen =
+        watching.all().stream().map(ClusterObserved::observations).toList();
+    List<Leftover> leftovers = records.leftovers();
+    seen.forEach(cluster -> watching.replaced(cluster.cluster().id(), left(leftovers, cluster)));
+    if (!leadership.leading()) {
+      return;
+    }
+    seen.forEach(this::settle);
+    for (Leftover leftover : leftovers) {
+      Optional<ClusterObservations> cluster =
+          seen.stream().filter(it -> isOf(leftover, it.cluster())).findFirst();
+      if (cluster.isPresent()) {
+        tend(leftover, cluster.get());
+      }
+    }
+    for (ClusterObservations cluster : seen) {
+      for (LostStandby lost : LostStandby.in(cluster)) {
+        tend(lost);
+      }
+    }
+  }
+
+  private static Set<NodeId> left(List<Leftover> leftovers, ClusterObservations by) {
+    return leftovers.stream()
+        .filter(leftover -> isOf(leftover, by.cluster()))
+        .map(Leftover::node)
+        .collect(toUnmodifiableSet());
+  }
+
+  /** Whoever leads or streams is worked on no more: what a command still does is only waiting. */
+  private void settle(ClusterObservations cluster) {
+    NodeObservations primary = cluster.primary().orElse(null);
+    for (NodeObservations node : cluster.nodes()) {
+      if (primary != null && (node == primary || streams(node, primary))) {
+        situation.workEnded(node.node().id());
+        running.remove(node.node().id());
+        attempts.remove(node.node().id());
+      }
+    }
+  }
+
+  /** Between its claim and its end a failover's term has the old primary still. */
+  private static boolean isOf(Leftover leftover, Cluster cluster) {
+    return cluster.id().equals(leftover.cluster())
+        && cluster.term() == leftover.term()
+        && leftover.primary().equals(cluster.primary());
+  }
+
+  private void tend(Leftover leftover, ClusterObservations cluster) throws LedgerException {
+    NodeObservations old = cluster.node(leftover.node()).orElse(null);
+    NodeObservations primary = cluster.primary().orElse(null);
+    if (old == null || primary == null || isOfAnotherDatabase(old, primary)) {
+      return;
+    }
+    if (Succession.letsUsNotIn(old) && !old.node().maintenance() && !cluster.sends(primary, old)) {
+      // An observer that was started since does not know of it what it was.
+      situation.notFenced(old.node().id(), old.failure().orElseThrow().kind().words());
+    }
+    boolean leadsAgain = old.node().equals(primary.node());
+    if (leadsAgain || streams(old, primary)) {
+      if (!leftover.awaited() || hasSynchronousStandby(primary)) {
+        String how = leadsAgain ? " is the primary again" : " streams as a standby again";
+        rejoined(leftover, cluster.cluster(), old.node(), how);
+      }
+      return;
+    }
+    boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && takesWrites(primary);
+    boolean onlyCopy = leftover.failover() == null;
+    boolean settled = onlyCopy ? isTold(old, primary) : isComingBack(old, primary);
+    if (mayBeTouched && !settled && due(old.node(), primary.node())) {
+      start(
+          new Stranded(
+              cluster.cluster(),
+              old.node(),
+              primary.node(),
+              StandbyName.of(old, cluster),
+              leftover.incident(),
+              "",
+              onlyCopy));
+    }
+  }
+
+  /** Once is enough: somebody may keep it as it is for a while. */
+  private boolean isTold(NodeObservations node, NodeObservations primary) {
+    return lastTowards(primary, attempts.get(node.node().id())).isPresent();
+  }
+
+  private static Optional<Attempt> lastTowards(NodeObservations primary, @Nullable Attempts made) {
+    return Optional.ofNullable(made)
+        .map(Attempts::last)
+        .filter(last -> last.primary().equals(primary.node().id()));
+  }
+
+  /**
+   * Whether the last attempt has started it as a standby, which may replay for as long as its copy
+   * took, and lets nobody in before it is consistent (PostgreSQL manual, 26.4.3). To try again
+   * would stop that, and copy for ever. An answer that is lost on the way changes nothing; a
+   * refused connection does, and so does another primary, to which nobody leads it.
+   */
+  private boolean isComingBack(NodeObservations node, NodeObservations primary) {
+    Attempts made = attempts.get(node.node().id());
+    Attempt last = lastTowards(primary, made).orElse(null);
+    if (made == null || last == null) {
+      return false;
+    }
+    FailureKind failure = node.failure().map(ProbeResult.Failed::kind).orElse(null);
+    boolean replays =
+        Situation.startedAsStandbySince(node, last.begunNanos()) && !isAtTheEndOfItsWal(node);
+    boolean starts =
+        failure == FailureKind.STARTING_UP || failure == FailureKind.STARTING_OR_STOPPING;
+    if (starts || replays) {
+      attempts.computeIfPresent(node.node().id(), (_, it) -> it.comingBack(time.nanoTime()));
+      return true;
+    }
+    boolean unheard = failure != null && failure.meaning() != FailureKind.Meaning.DEAD_AT_ONCE;
+    return made.comesBack() && unheard;
+  }
+
+  private static boolean isAtTheEndOfItsWal(NodeObservations standby) {
+    return standby.current().map(ServerState::recovery).filter(it -> !it.complete()).isEmpty();
+  }
+
+  /** Its address leads to another cluster's server by now. */
+  private static boolean isOfAnotherDatabase(NodeObservations node, NodeObservations primary) {
+    String database = primary.lastKnown().map(ServerState::systemIdentifier).orElse("");
+    return node.current()
+        .filter(state -> !database.isEmpty() && !state.systemIdentifier().equals(database))
+        .isPresent();
+  }
+
+  /**
+   * The record is asked whether the cluster is still as it was seen: the standby may have been cut
+   * by a failover since.
+   */
+  private void tend(LostStandby lost) throws LedgerException {
+    Cluster cluster = lost.cluster().cluster();
+    Node node = lost.node();
+    if (!lost.isAstray(Set.of()) || !mayBeTouched(cluster, lost.standby())) {
+      return;
+    }
+    Set<Integer> ambiguous = records.ambiguousTimelines(cluster.id());
+    if (!lost.isAstray(ambiguous)) {
+      return;
+    }
+    if (!lost.isSpare(records.timelinesLeftWhole(cluster.id()))) {
+      // People are told (see Followers). Its calm passes meanwhile: an old primary that comes back
+      // bears witness for a moment only, since it is made a standby as well.
+      attempts.putIfAbsent(node.id(), calm());
+      return;
+    }
+    if (!due(node, lost.primary().node())) {
+      return;
+    }
+    try {
+      records.intendFollow(cluster, node, leadership.token());
+      String why = lost.obstacle(ambiguous).map(": "::concat).orElse("");
+      String name = StandbyName.of(lost.standby(), lost.cluster());
+      start(new Stranded(cluster, node, lost.primary().node(), name, null, why, false));
+    } catch (LedgerException changed) {
+      if (changed.kind() == LedgerException.Kind.UNAVAILABLE) {
+        throw changed;
+      }
+    }
+  }
+
+  private void rejoined(Leftover leftover, Cluster cluster, Node node, String how)
+      throws LedgerException {
+    if (records.rejoined(leftover)) {
+      tellRejoined(leftover, cluster, node, node.name() + how);
+    }
+  }
+
+  private void tellRejoined(Leftover leftover, Cluster cluster, Node node, String reason) {
+    if (leftover.passedOver() || leftover.failover() == null) {
+      write(leftover.incident(), cluster, node, "node.rejoined", reason);
+      return;
+    }
+    phase(leftover, cluster, node, IncidentPhase.REJOINED, reason);
+    if (leftover.awaited()) {
+      String writable = reason + ": commits are acknowledged";
+      phase(leftover, cluster, node, IncidentPhase.WRITABLE, writable);
+      phase(leftover, cluster, node, IncidentPhase.STREAMING_AGAIN, reason);
+    }
+  }
+
+  private void phase(
+      Leftover leftover, Cluster cluster, Node node, IncidentPhase phase, String reason) {
+    write(leftover.incident(), cluster, node, OpenIncident.type(phase), reason);
+  }
+
+  private boolean due(Node node, Node primary) {
+    if (running.containsKey(node.id())) {
+      return false;
+    }
+    Attempts before = attempts.putIfAbsent(node.id(), calm());
+    long now = time.nanoTime();
+    if (before == null || now - before.sinceNanos() < before.pause().toNanos()) {
+      return false;
+    }
+    attempts.put(node.id(), before.next(new Attempt(now, primary.id())));
+    return true;
+  }
+
+  private Attempts calm() {
+    return new Attempts(CALM, time.nanoTime(), null, false);
+  }
+
+  private void start(Stranded stranded) {
+    Cluster cluster = stranded.cluster();
+    Node node = stranded.node();
+    if (rejoinAction.isEmpty() || stranded.onlyCopy()) {
+      write(
+          stranded.incident(),
+          cluster,
+          node,
+          "node.rejoin_needed",
+          node.name()
+              + " must be made a standby of "
+              + stranded.primary().name()
+              + " on its host "
+              + node.address().host()
+              + (stranded.applicationName().equals(node.name())
+                  ? ""
+                  : " with application_name=" + stranded.applicationName())
+              + ", by rejoin.sh (docs/rejoin.md), pg_rewind or a new copy"
+              + (stranded.why().isEmpty() ? ": " : stranded.why() + "; ")
+              + (stranded.onlyCopy()
+                  ? "it took writes beside that one, and rows that are on it alone are lost then"
+                  : "no rejoin command is configured"));
+      return;
+    }
+    if (!situation.workBegins(cluster.id(), node.id())) {
+      return;
+    }
+    long begun = time.nanoTime();
+    running.put(node.id(), begun);
+    write(
+        stranded.incident(),
+        cluster,
+        node,
+        "node.rejoin_started",
+        "running the rejoin command" + stranded.why());
+    rejoinAction
+        .get()
+        .begin(
+            cluster,
+            node,
+            stranded.primary(),
+            stranded.applicationName(),
+            result -> ended(stranded, begun, result));
+  }
+
+  /** Once its node has streamed, another command may work on that, and this one cannot fail. */
+  private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
+    Node node = stranded.node();
+    if (Long.valueOf(begun).equals(running.get(node.id()))) {
+      situation.workEnded(node.id());
+      attempts.computeIfPresent(node.id(), (id, made) -> made.ended(time.nanoTime()));
+      running.remove(node.id(), begun);
+    } else if (!result.succeeded()) {
+      return;
+    }
+    String type = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";
+    // What a command prints when all went well is for programs as often as for people.
+    String reason =
+        result.succeeded()
+            ? "the rejoin command of " + node.name() + " has ended"
+            : "the rejoin command of " + node.name() + " failed: " + result.output();
+    Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
+    write(stranded.incident(), stranded.cluster(), type, reason, payload);
+  }
+
+  private void write(
+      @Nullable UUID incident, Cluster cluster, Node node, String type, String reason) {
+    write(incident, cluster, type, reason, Map.of("node", node.name()));
+  }
+
+  private void write(
+      @Nullable UUID incident,
+      Cluster cluster,
+      String type,
+      String reason,
+      Map<String, Object> payload) {
+    journal.write(cluster.name(), type, observer(), incident, reason, payload);
+  }
+
+  private Actor observer() {
+    return Actor.observer(watching.observer());
+  }
+
+  private boolean mayBeTouched(Cluster cluster, NodeObservations old) {
+    boolean handsOff = cluster.paused() || preflight.lately(cluster.id()).watchedOnly();
+    return !handsOff && !old.node().maintenance() && !takesWrites(old);
+  }
+
+  private static boolean takesWrites(NodeObservations node) {
+    return node.current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
+  }
+
+  private static boolean hasSynchronousStandby(NodeObservations primary) {
+    return primary.current().stream()
+        .flatMap(state -> state.senders().stream())
+        .anyMatch(ServerState.Sender::synchronous);
+  }
+
+  private static boolean streams(NodeObservations old, NodeObservations primary) {
+    if (isOfAnotherDatabase(old, primary)) {
+      return false;
+    }
+    int timeline = primary.lastKnown().map(ServerState::timeline).orElse(0);
+    return old.current()
+        .map(ServerState::receiver)
+        .filter(receiver -> receiver.streaming() && receiver.timeline() == timeline)
+        .isPresent();
+  }
+}

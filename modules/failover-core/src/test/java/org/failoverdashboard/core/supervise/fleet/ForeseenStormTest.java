@@ -1,0 +1,51 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.TestFleet;
+import org.failoverdashboard.core.domain.StormBrake;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.regions.api.Actor;
+import org.junit.jupiter.api.Test;
+
+/** What is only supposed to be lost counts for what would be decided, and for nothing else. */
+class ForeseenStormTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
+  private final Situation situation = situation();
+
+  @Test
+  void aRegionThatWouldBeLostIsNoStorm() {
+    room.fleet.addAll(new TestFleet().clusters(3, "eu", "us").clusters(1, "us", "eu").seen());
+
+    assertThat(situation.foresee(node -> node.region().equals("eu"))).isNull();
+  }
+
+  @Test
+  void clustersThatWouldBeLostAllOverTheWorldAreOne() {
+    room.fleet.addAll(TestFleet.scattered(4).seen());
+
+    assertThat(situation.foresee(node -> node.region().startsWith("region-"))).isNotNull();
+    assertThat(brake.on()).isFalse();
+  }
+
+  @Test
+  void aStormThatIsOnStaysOnWhateverElseIsSupposed() {
+    room.fleet.addAll(TestFleet.scattered(4).failing(0, 1, 2).seen());
+    situation.glance(room.fleet.getFirst());
+
+    assertThat(brake.on()).isTrue();
+    assertThat(situation.foresee(node -> false)).isNotNull();
+  }
+
+  private Situation situation() {
+    Journal journal = new Journal(room.told::add, () -> new UUID(2, 2), room);
+    Actor here = Actor.observer("here");
+    FleetBrake fleet = new FleetBrake(brake, List::of, room.records, journal, here, room);
+    return new Situation(room, room, room.records, room.records, fleet, room);
+  }
+}

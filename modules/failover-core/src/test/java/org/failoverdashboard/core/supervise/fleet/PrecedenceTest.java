@@ -1,0 +1,105 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.junit.jupiter.api.Test;
+
+/** Which of many lost clusters begin, and which wait. */
+public class PrecedenceTest {
+  private final Precedence precedence = new Precedence();
+  private final List<ClusterObserved> fleet = new ArrayList<>();
+  private long now = TestCluster.NOW + Duration.ofSeconds(10).toNanos();
+
+  @Test
+  void aFewBeginAndTheMostImportantOnesFollow() {
+    IntStream.range(0, Precedence.AT_ONCE)
+        .forEach(number -> assertThat(mayBegin(cluster(number, "mails" + number))).isTrue());
+    Cluster late = cluster(100, "late", "tier-2");
+    Cluster later = cluster(101, "later", "production", "tier-1");
+
+    assertThat(mayBegin(late)).isFalse();
+    assertThat(mayBegin(later)).isFalse();
+    precedence.ended(cluster(0, "mails0").id());
+
+    assertThat(mayBegin(late)).as("a place is free, and the other goes first").isFalse();
+    assertThat(mayBegin(later)).isTrue();
+    precedence.ended(cluster(1, "mails1").id());
+    assertThat(mayBegin(late)).isTrue();
+  }
+
+  @Test
+  void nobodyWaitsForWhoeverHangs() {
+    IntStream.range(0, Precedence.AT_ONCE).forEach(number -> mayBegin(cluster(number, "hangs")));
+    Cluster next = cluster(100, "next");
+    assertThat(mayBegin(next)).isFalse();
+
+    now += Precedence.HELD.toNanos() + 1;
+
+    assertThat(mayBegin(next)).isTrue();
+  }
+
+  /** It was lost a moment ago, and its rules have not decided yet. */
+  @Test
+  void aPlaceIsKeptForAMomentForMoreImportantOnes() {
+    IntStream.range(0, Precedence.AT_ONCE)
+        .forEach(number -> fleet.add(lost(cluster(number, "orders" + number, "tier-1"))));
+    Cluster mails = cluster(100, "mails");
+
+    now = TestCluster.NOW;
+    assertThat(mayBegin(mails)).isFalse();
+
+    now += Precedence.EXPECTED.toNanos();
+    assertThat(mayBegin(mails)).isTrue();
+  }
+
+  /** Each asks again before its turn can come, and the last ones do not ask all the time. */
+  @Test
+  void whoeverStandsFurtherBehindAsksLater() {
+    List<Duration> waits =
+        IntStream.range(0, 3 * Precedence.AT_ONCE)
+            .mapToObj(
+                number -> precedence.wait(cluster(number, "c%02d".formatted(number)), fleet, now))
+            .toList();
+
+    assertThat(waits).isSorted();
+    assertThat(waits.getLast()).isEqualTo(waits.get(Precedence.AT_ONCE).multipliedBy(2));
+  }
+
+  private boolean mayBegin(Cluster cluster) {
+    return precedence.wait(cluster, fleet, now).isZero();
+  }
+
+  private static ClusterObserved lost(Cluster cluster) {
+    List<NodeObservations> nodes = TestCluster.dead().observations().nodes();
+    return new ClusterObserved(
+        new ClusterObservations(cluster, nodes),
+        new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, cluster.primary(), "as the test says"));
+  }
+
+  public static Cluster cluster(int number, String name, String... tags) {
+    Cluster like = TestCluster.dead().cluster();
+    return new Cluster(
+        new ClusterId(new UUID(9, number)),
+        name,
+        like.policy(),
+        like.nodes(),
+        like.term(),
+        like.primary(),
+        false,
+        null,
+        List.of(tags),
+        1);
+  }
+}

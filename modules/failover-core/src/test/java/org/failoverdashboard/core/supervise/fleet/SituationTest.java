@@ -1,0 +1,148 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.TestFleet;
+import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.Storm;
+import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Region;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+class SituationTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final Situation situation = room.situation();
+  private final ClusterId cluster = room.seen.cluster().id();
+
+  @Test
+  void whatIsAskedFromMemoryIsThisObserversOwnWord() {
+    assertThat(situation.glance(room.observed()).votes())
+        .containsExactly(new Vote("here", Kind.HEALTHY));
+    assertThat(room.records.log).isEmpty();
+  }
+
+  @Test
+  void knowsSinceWhenItWatches() {
+    room.passes(Duration.ofSeconds(5));
+
+    assertThat(circumstances().sinceStart()).isEqualTo(Duration.ofSeconds(65));
+  }
+
+  /** Records are read late; what ended here ended now. */
+  @Test
+  void theLatestEndOfAFailoverCounts() {
+    assertThat(circumstances().sinceLastFailover()).isNull();
+
+    situation.failoverCompleted(cluster);
+    situation.lastFailoverEnded(cluster, Duration.ofSeconds(90));
+    room.passes(Duration.ofSeconds(2));
+
+    assertThat(circumstances().sinceLastFailover()).isEqualTo(Duration.ofSeconds(2));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
+  void clustersWhosePrimaryIsLostMakeAStorm(Kind kind) {
+    fleet(kind, 3, 6);
+
+    assertThat(requireNonNull(storm(kind)).failing()).isEqualTo(3);
+    assertThat(requireNonNull(storm(kind)).watched()).isEqualTo(6);
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = Mode.EXCLUDE,
+      names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
+  void otherTroubleDoesNot(Kind kind) {
+    fleet(kind, 6, 6);
+
+    assertThat(storm(Kind.PRIMARY_DEAD)).isNull();
+  }
+
+  @Test
+  void theFleetIsLookedOverOnlyWhileSomethingIsWrongHereOrTheBrakeIsOn() {
+    fleet(Kind.PRIMARY_DEAD, 3, 6);
+    assertThat(storm(Kind.HEALTHY)).as("nothing is wrong here").isNull();
+
+    assertThat(storm(Kind.PRIMARY_DEAD)).isNotNull();
+    assertThat(storm(Kind.HEALTHY)).as("the brake is on").isNotNull();
+  }
+
+  /** The published primary is voted on anyway. */
+  @Test
+  void nobodyTestifiesOfAPromotedNodeThatIsPublished() throws InterruptedException {
+    room.seen.observersRequired(2);
+    situation.promoting(Map.of(cluster, room.seen.node("alpha").id()));
+
+    situation.testify(room.observed());
+
+    assertThat(room.records.log).isEmpty();
+  }
+
+  /** Of two that have to agree, one stood in the region that is lost. */
+  @Test
+  void whoFellSilentWithThePrimarysRegionIsNotAsked() {
+    Situation.KnownObserver here = new Situation.KnownObserver("here", "us", false);
+    Situation.KnownObserver lost = new Situation.KnownObserver("there", "region-alpha", true);
+    room.seen = TestCluster.dead();
+
+    situation.observers(List.of(here, lost));
+    assertThat(circumstances().required(2)).isEqualTo(1);
+
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "us", true)));
+    assertThat(circumstances().required(2)).as("it stood elsewhere").isEqualTo(2);
+
+    room.fleet.add(room.observed());
+    room.fleet.addAll(new TestFleet().clusters(1, "eu", "ap").lost("eu").seen());
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "eu", true)));
+    assertThat(circumstances().required(2)).as("who is cut off sees two dark").isEqualTo(2);
+    room.regions =
+        List.of(
+            new Region("region-alpha", "", 0, 0, "atlantic", List.of(), 1),
+            new Region("eu", "", 0, 0, "atlantic", List.of(), 1),
+            new Region("ap", "", 0, 0, "atlantic", List.of(), 1));
+    assertThat(circumstances().required(2)).as("they may fail together").isEqualTo(1);
+    situation.observers(List.of(here, new Situation.KnownObserver("there", "ap", true)));
+    assertThat(circumstances().required(2)).as("that one answers").isEqualTo(2);
+    room.fleet.clear();
+
+    situation.observers(List.of(here, lost));
+    room.seen = TestCluster.dead().region("beta", "region-alpha");
+    assertThat(circumstances().required(2)).as("a server there answers").isEqualTo(2);
+  }
+
+  private @Nullable Storm storm(Kind here) {
+    Diagnosis diagnosis = new Diagnosis(here, null, "as the test says");
+    return situation
+        .glance(new ClusterObserved(room.seen.observations(), diagnosis))
+        .circumstances()
+        .storm();
+  }
+
+  private void fleet(Kind kind, int failing, int all) {
+    List<ClusterObserved> scattered = TestFleet.scattered(all).seen();
+    for (int number = 0; number < all; number++) {
+      Diagnosis diagnosis =
+          new Diagnosis(number < failing ? kind : Kind.HEALTHY, null, "as the test says");
+      room.fleet.add(new ClusterObserved(scattered.get(number).observations(), diagnosis));
+    }
+  }
+
+  private Circumstances circumstances() {
+    return situation.glance(room.observed()).circumstances();
+  }
+}

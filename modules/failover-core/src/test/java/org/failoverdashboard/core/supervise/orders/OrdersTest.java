@@ -1,0 +1,382 @@
+package org.failoverdashboard.core.supervise.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder.Kind;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.junit.jupiter.api.Test;
+
+/** What people ordered is carried out by the one that leads, or refused with the reason. */
+class OrdersTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+
+  @Test
+  void anOrderedSwitchoverIsCarriedOutAndToldAsAnIncident() throws InterruptedException {
+    room.servers.down.clear();
+
+    carryOut(Kind.SWITCHOVER, Set.of());
+
+    assertThat(room.servers.log)
+        .containsSubsequence("quiesce alpha", "catch up gamma", "cut gamma", "promote gamma");
+    assertThat(room.records.log).containsSubsequence("claim", "publish gamma", "completed");
+    assertThat(room.toldTypes())
+        .containsSubsequence(
+            "incident.ordered",
+            "incident.quiesced",
+            "incident.fenced",
+            "incident.promoted",
+            "incident.writable",
+            "incident.published");
+    DomainEvent ordered = room.told.getFirst();
+    assertThat(ordered.payload())
+        .containsKeys("votes", "vetoes", "candidates", "loss_bytes")
+        .containsEntry("kind", "SWITCHOVER")
+        .containsEntry("target", "gamma");
+    assertThat((List<?>) ordered.payload().get("votes")).isNotEmpty();
+    assertThat((List<?>) ordered.payload().get("candidates")).isNotEmpty();
+  }
+
+  @Test
+  void aDrillIsASwitchoverWhoseIncidentIsMarkedAsOne() throws InterruptedException {
+    room.servers.down.clear();
+    room.seen.drillsAllowed();
+
+    carryOut(Kind.DRILL, Set.of());
+
+    assertThat(room.servers.log).containsSubsequence("quiesce alpha", "promote gamma");
+    assertThat(room.records.log).contains("completed");
+    assertThat(room.told.getFirst().payload()).containsEntry("kind", "DRILL");
+  }
+
+  @Test
+  void aDrillThatThePolicyDoesNotAllowIsRefusedAndTouchesNothing() throws InterruptedException {
+    carryOut(Kind.DRILL, Set.of());
+
+    assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
+    assertThat(room.told.getFirst().reason()).isEqualTo("the policy allows no drills");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  @Test
+  void aSwitchoverThatMayNotBeIsRefusedAndTouchesNothing() throws InterruptedException {
+    room.seen.paused();
+
+    carryOut(Kind.SWITCHOVER, Set.of());
+
+    assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
+    assertThat(room.servers.log).isEmpty();
+    assertThat(room.toldTypes()).containsExactly("operation.refused");
+  }
+
+  /** Found only now, when the writers are still there. */
+  @Test
+  void aSwitchoverThatACheckForbidsIsRefusedAndTouchesNothing() throws InterruptedException {
+    room.servers.down.clear();
+    Finding finding =
+        new Finding("a-check", Severity.FORBIDS_SWITCHOVER, "alpha", "It fails.", "Mend it.", null);
+    Preflight preflight =
+        new Preflight() {
+          @Override
+          public Readiness lately(ClusterId cluster) {
+            return Readiness.CLEAR;
+          }
+
+          @Override
+          public Readiness now(ClusterObserved seen) {
+            return new Readiness(Instant.EPOCH, 0, "alpha", false, List.of(finding));
+          }
+        };
+    ClusterSupervisor supervisor =
+        new ClusterSupervisor(
+            room.seen.cluster().id(),
+            room.means(),
+            room.situation(),
+            preflight,
+            ClusterSupervisor.DecisionListener.UNHEARD,
+            FakeRoom.NO_BELL);
+
+    supervisor.carryOut(ordered(Kind.SWITCHOVER, "gamma", Set.of(), false));
+    supervisor.consider();
+
+    assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  @Test
+  void anOrderedFailoverOfAPrimaryThatTakesWritesIsRefused() throws InterruptedException {
+    carryOut(Kind.FAILOVER, Set.of());
+
+    assertThat(room.records.log).singleElement().asString().startsWith("refuse ");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  @Test
+  void anOrderThatWasRefusedIsFollowedByTheNextLook() throws InterruptedException {
+    assertThat(carryOut(Kind.FAILOVER, Set.of())).isEqualTo(Next.AT_ONCE);
+  }
+
+  /** Whether it may be done is not known yet: it stays recorded as waiting. */
+  @Test
+  void whileThePrimaryIsOnlySuspectedTheWitnessesAreAskedFirst() throws InterruptedException {
+    room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
+
+    assertThat(carryOut(Kind.FAILOVER, Set.of())).isEqualTo(Next.AT_ONCE);
+
+    assertThat(room.looked).containsExactly(List.of("beta", "gamma"));
+    assertThat(room.records.log).isEmpty();
+  }
+
+  @Test
+  void anOrderLiftsWhatItNamesAndNothingElse() throws InterruptedException {
+    room.seen = TestCluster.dead().automaticFailover(false).observersRequired(2);
+    carryOut(Kind.FAILOVER, Set.of());
+    assertThat(room.records.log).contains("refuse vetoed").doesNotContain("claim");
+
+    carryOut(Kind.FAILOVER, Set.of("not-enough-observers"));
+
+    assertThat(room.records.log).contains("claim", "completed");
+    assertThat(room.servers.log).contains("promote gamma");
+  }
+
+  @Test
+  void anOrderThatCanLoseDataByNowIsRefusedWithoutTheApprovalThatThePolicyAsksFor()
+      throws InterruptedException {
+    room.seen = deadAndCanLoseData();
+
+    carryOut(Kind.FAILOVER, Set.of());
+
+    assertThat(room.records.log).containsExactly("refuse second-person");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  @Test
+  void anApprovedOrderIsCarriedOut() throws InterruptedException {
+    room.seen = deadAndCanLoseData();
+
+    carryOut(Kind.FAILOVER, Set.of(), true);
+
+    assertThat(room.records.log).contains("claim", "completed");
+  }
+
+  @Test
+  void automaticFailoverWaitsForNobody() throws InterruptedException {
+    room.seen = deadAndCanLoseData();
+
+    room.supervisor().consider();
+
+    assertThat(room.records.log).contains("claim", "completed");
+  }
+
+  /** Scenario 10: the leader went away in the middle of a switchover. */
+  @Test
+  void aSwitchoverThatWasInterruptedIsUndone() throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
+
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(interrupted());
+    supervisor.consider();
+
+    assertThat(room.servers.log).containsExactly("release alpha");
+    assertThat(room.records.log).contains("abandoned").doesNotContain("publish gamma");
+    assertThat(room.toldTypes()).contains("incident.restored");
+  }
+
+  @Test
+  void aPromotionThatASwitchoverIntendedIsFinished() throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
+    room.records.progress = new Progress(room.seen.node("gamma").id(), false, Map.of());
+
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOn(interrupted());
+    supervisor.consider();
+
+    assertThat(room.servers.log).contains("promote gamma").doesNotContain("release alpha");
+    assertThat(room.records.log).contains("publish gamma", "completed");
+  }
+
+  @Test
+  void whoeverIsNamedThePrimaryIsPublishedAndWhoWritesBesideItIsFenced()
+      throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
+
+    carryOut(Kind.ADOPT, Set.of());
+
+    assertThat(room.records.log)
+        .containsExactly("adopt", "intend to fence alpha", "carry out adoption-ordered");
+    assertThat(room.servers.log).containsExactly("fence alpha");
+    assertThat(room.told.getFirst().type()).isEqualTo("cluster.primary_adopted");
+    assertThat(room.told.getFirst().actor()).isEqualTo(Actor.person("admin"));
+  }
+
+  /** Another one was promoted by hand meanwhile, and is silent: only a person knows who counts. */
+  @Test
+  void whoeverASwitchoverLeftWithoutWritersGetsThemBackWhenItIsNamedThePrimary()
+      throws InterruptedException {
+    room.servers.down.clear();
+    room.seen =
+        TestCluster.healthy()
+            .synchronous(WaitForNobody.insteadOf("ANY 1 (alpha, beta, gamma)", 7))
+            .readOnly("alpha", 1000, 1)
+            .streams("beta", 900)
+            .writes("beta", 950, 2)
+            .readOnly("alpha", 1000, 1)
+            .refuses("beta");
+
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOut(ordered(Kind.ADOPT, "alpha", Set.of(), false));
+    supervisor.consider();
+
+    assertThat(room.records.log).containsExactly("adopt", "carry out adoption-ordered");
+    assertThat(room.servers.log).containsExactly("lift alpha");
+    assertThat(room.told.getFirst().reason()).contains("which rows only beta has is not known");
+  }
+
+  @Test
+  void whoeverTakesNoWritesIsNotPublishedByAnOrderEither() throws InterruptedException {
+    carryOut(Kind.ADOPT, Set.of());
+
+    assertThat(room.records.log).containsExactly("refuse target-takes-no-writes");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  /**
+   * First nobody can tell any more who holds a commit, then none waits: each is seen before more.
+   */
+  @Test
+  void commitsGoOnWithoutAStandbyOnceItWasSeenThatNobodyCanTellWhoHoldsThem()
+      throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy();
+    room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
+    room.servers.onCall =
+        called -> room.seen.synchronous(called.split("'", -1)[1]).writes("alpha", 1000);
+
+    carryOut(Kind.COMMIT_ALONE, Set.of());
+
+    assertThat(room.servers.log)
+        .containsExactly(
+            "await 'ANY 1 (*)' instead of 'ANY 1 (alpha, beta, gamma)' alpha",
+            "await '' instead of 'ANY 1 (*)' alpha");
+    assertThat(room.records.log).containsExactly("carry out lone-commits-ordered");
+    assertThat(room.told.getLast().type()).isEqualTo("cluster.commits_alone");
+    assertThat(room.told.getLast().payload())
+        .containsEntry("instead_of", "ANY 1 (alpha, beta, gamma)");
+  }
+
+  @Test
+  void noCommitIsLetGoOnWhileThatWasNotSeen() throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy();
+    room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
+
+    carryOut(Kind.COMMIT_ALONE, Set.of());
+
+    assertThat(room.servers.log)
+        .containsExactly("await 'ANY 1 (*)' instead of 'ANY 1 (alpha, beta, gamma)' alpha");
+    assertThat(room.records.log).isEmpty();
+  }
+
+  /** A person has to set it again, and nobody can read it any more. */
+  @Test
+  void forWhomCommitsWaitedIsToldAlsoWhereTheLastStepFailsAndIsRepeated()
+      throws InterruptedException {
+    room.servers.down.clear();
+    room.seen = TestCluster.healthy();
+    room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
+    room.servers.onCall =
+        called -> {
+          if (!room.servers.failing.contains(called)) {
+            room.seen.synchronous(called.split("'", -1)[1]).writes("alpha", 1000);
+          }
+        };
+    room.servers.failing.add("await '' instead of 'ANY 1 (*)' alpha");
+    ClusterSupervisor supervisor = room.supervisor();
+    PlacedOrder ordered = ordered(Kind.COMMIT_ALONE, "gamma", Set.of(), false);
+
+    supervisor.carryOut(ordered);
+    supervisor.consider();
+    assertThat(room.records.log).isEmpty();
+    room.servers.failing.clear();
+    room.passes(Duration.ofSeconds(5));
+    supervisor.carryOut(ordered);
+    supervisor.consider();
+
+    assertThat(room.records.log).containsExactly("carry out lone-commits-ordered");
+    assertThat(room.told.stream().filter(told -> told.type().equals("cluster.commits_alone")))
+        .singleElement()
+        .satisfies(told ->
+            assertThat(told.payload()).containsEntry("instead_of", "ANY 1 (alpha, beta, gamma)"));
+  }
+
+  private static TestCluster deadAndCanLoseData() {
+    return new TestCluster()
+        .synchronous("")
+        .writes("alpha", 1000)
+        .streams("beta", 1000)
+        .streams("gamma", 1000)
+        .refuses("alpha")
+        .receivesNothing("beta", 1000)
+        .receivesNothing("gamma", 1000)
+        .maxLossBytes(1L << 30)
+        .approvalRequired();
+  }
+
+  private Next carryOut(Kind kind, Set<String> lifts) throws InterruptedException {
+    return carryOut(kind, lifts, false);
+  }
+
+  private Next carryOut(Kind kind, Set<String> lifts, boolean approved)
+      throws InterruptedException {
+    ClusterSupervisor supervisor = room.supervisor();
+    supervisor.carryOut(ordered(kind, "gamma", lifts, approved));
+    return supervisor.consider();
+  }
+
+  private PlacedOrder ordered(Kind kind, String target, Set<String> lifts, boolean approved) {
+    return new PlacedOrder(
+        new UUID(0, 7),
+        room.seen.cluster().id(),
+        kind,
+        room.seen.node(target).id(),
+        lifts,
+        Actor.person("admin"),
+        "because",
+        approved,
+        null);
+  }
+
+  private Claim interrupted() {
+    return new Claim(
+        new UUID(0, 7),
+        new UUID(0, 8),
+        8,
+        room.seen.electorate(),
+        room.records.own,
+        room.seen.node("gamma").id());
+  }
+}

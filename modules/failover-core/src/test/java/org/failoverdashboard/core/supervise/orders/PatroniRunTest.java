@@ -1,0 +1,286 @@
+package org.failoverdashboard.core.supervise.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.plan.Patience;
+import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.ClusterSupervisor;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.supervise.Means;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.monitoring.api.ClusterObservations;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Node;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Patroni decides about the cluster: it is asked, and nothing is done to a server from here. */
+class PatroniRunTest implements Patroni {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final List<String> asked = new ArrayList<>();
+  private Runnable onOrder = () -> {};
+  private Together together = room;
+  private Answer answer = new Answer(true, true, "Successfully switched over to \"beta\"");
+  private PatroniCluster says =
+      new PatroniCluster(
+          false,
+          List.of(
+              new Member("alpha", "leader", "running", null, false),
+              new Member("beta", "replica", "streaming", null, false)),
+          null);
+
+  @Override
+  public boolean decides(ClusterId cluster) {
+    return true;
+  }
+
+  @Override
+  public PatroniCluster look(Cluster cluster) {
+    return says;
+  }
+
+  @Override
+  public Answer order(
+      Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target) {
+    String from = known.leader().map(Member::name).orElse("nobody");
+    asked.add(wanted + " from " + from + " to " + (target == null ? "any" : target.name()));
+    onOrder.run();
+    return answer;
+  }
+
+  private void order(PlacedOrder.Kind kind) throws InterruptedException {
+    ClusterSupervisor supervisor = supervisor();
+    supervisor.carryOut(
+        new PlacedOrder(
+            new UUID(0, 7),
+            room.seen.cluster().id(),
+            kind,
+            room.seen.node("beta").id(),
+            Set.of(),
+            Actor.person("admin"),
+            "why"));
+    supervisor.consider();
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  private ClusterSupervisor supervisor() {
+    Means means =
+        new Means(
+            room,
+            room.records,
+            room.records,
+            room.servers,
+            together,
+            room.journal(),
+            room,
+            Patience.DEFAULT,
+            this);
+    return new ClusterSupervisor(
+        room.seen.cluster().id(),
+        means,
+        room.situation(),
+        Preflight.NONE,
+        ClusterSupervisor.DecisionListener.UNHEARD,
+        FakeRoom.NO_BELL);
+  }
+
+  /** Its region was lost, and people promoted the standby cluster meanwhile. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whoFollowsAnotherClusterHasNoPrimary(boolean writes) throws InterruptedException {
+    TestCluster west =
+        new TestCluster().joined("delta").without("alpha", "beta", "gamma").published("delta");
+    west = writes ? west.writes("delta", 1100, 2) : west.streams("delta", 1100, 2, "alpha");
+    room.seen.streams("alpha", 1100, 2, "delta");
+    ClusterObservations other = west.observations();
+    Cluster named =
+        new Cluster(
+            new ClusterId(new UUID(0, 2)),
+            "west",
+            other.cluster().policy(),
+            other.cluster().nodes(),
+            1,
+            null,
+            false,
+            1);
+    ClusterObserved here = room.observed();
+    room.fleet.add(here);
+    room.fleet.add(
+        new ClusterObserved(new ClusterObservations(named, other.nodes()), here.diagnosis()));
+
+    supervisor().consider();
+
+    assertThat(room.records.log.contains("withdraw")).isEqualTo(writes);
+  }
+
+  private void betaLeads() {
+    assertThat(room.records.open).as("an heir would end the incident").hasSize(1);
+    room.seen =
+        new TestCluster()
+            .writes("beta", 1100, 2)
+            .streams("alpha", 1100, 2, "beta")
+            .streams("gamma", 1100, 2, "beta");
+  }
+
+  @Test
+  void aSwitchoverIsToldByWhatTheServersShow() throws InterruptedException {
+    onOrder = this::betaLeads;
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(asked).containsExactly("SWITCH_OVER from alpha to beta");
+    assertThat(room.records.open).isEmpty();
+    assertThat(room.records.log)
+        .containsSubsequence("hand to Patroni", "adopt", "carry out patroni");
+    assertThat(room.toldTypes())
+        .containsSubsequence(
+            "incident.ordered",
+            "incident.quiesced",
+            "incident.promoted",
+            "incident.writable",
+            "incident.published",
+            "incident.streaming_again");
+  }
+
+  /** As it is recorded before, a leader that takes over does not ask a second time. */
+  @Test
+  void whoCannotRecordItDoesNotAsk() throws InterruptedException {
+    room.records.changed = true;
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void whatPatroniRefusesIsToldInItsOwnWords() throws InterruptedException {
+    answer = new Answer(false, false, "candidate name does not match with sync_standby");
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(room.records.log).contains("refuse patroni").doesNotContain("adopt");
+    assertThat(room.told.getLast().type()).isEqualTo("incident.restored");
+    assertThat(room.told.getLast().reason())
+        .contains("Patroni: candidate name does not match with sync_standby");
+  }
+
+  /** Patroni promoted somebody else by itself, and refused what was ordered. */
+  @Test
+  void whatWasRefusedWasNotDoneWhoeverLeads() throws InterruptedException {
+    room.seen = TestCluster.dead();
+    answer = new Answer(false, false, "gamma leads");
+    onOrder =
+        () ->
+            room.seen =
+                new TestCluster()
+                    .writes("gamma", 1100, 2)
+                    .streams("alpha", 1100, 2, "gamma")
+                    .streams("beta", 1100, 2, "gamma");
+
+    order(PlacedOrder.Kind.FAILOVER);
+
+    assertThat(room.records.log).containsSubsequence("hand to Patroni", "adopt", "refuse patroni");
+  }
+
+  @Test
+  void whoeverTookWritesBeforeTheOrderIsNotItsHeir() throws InterruptedException {
+    room.seen = TestCluster.healthy().writes("gamma", 900, 1);
+    answer = new Answer(false, true, "no answer within 90 s");
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(asked).hasSize(1);
+    assertThat(room.toldTypes()).contains("incident.ordered").doesNotContain("incident.writable");
+  }
+
+  /** This observer stood still between the record and the request. */
+  @Test
+  void whatWasRecordedTooLongAgoIsNotAsked() throws InterruptedException {
+    room.records.afterRecord = () -> room.passes(Patience.DEFAULT.intent());
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(asked).isEmpty();
+    assertThat(room.records.log).contains("hand to Patroni", "refuse patroni");
+  }
+
+  @Test
+  void aRequestThatFailsUnforeseenEndsTheOrder() throws InterruptedException {
+    onOrder =
+        () -> {
+          throw new IllegalStateException("no such host");
+        };
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(room.records.log).contains("refuse patroni");
+    assertThat(room.told.getLast().reason()).contains("no such host");
+  }
+
+  /** Whoever asks was ended before it could say anything. */
+  @Test
+  void whatNobodyAnswersEndsAllTheSame() throws InterruptedException {
+    together =
+        new Together() {
+          @Override
+          public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+            return room.begin(List.of(), task);
+          }
+        };
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(room.records.log).contains("refuse patroni");
+    assertThat(room.told.getLast().reason()).contains("nothing was heard of the request");
+  }
+
+  @Test
+  void whatItWouldRefuseIsNotAsked() throws InterruptedException {
+    says = PatroniCluster.silent("nobody answers");
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+    order(PlacedOrder.Kind.DRILL);
+
+    assertThat(asked).isEmpty();
+    assertThat(room.records.log).containsOnly("refuse patroni");
+    assertThat(room.toldTypes()).containsOnly("operation.refused");
+  }
+
+  @Test
+  void aFailoverThatCanLoseRowsNeedsTheSecondPersonOfThePolicy() throws InterruptedException {
+    room.seen = TestCluster.dead().approvalRequired();
+
+    order(PlacedOrder.Kind.FAILOVER);
+
+    assertThat(asked).isEmpty();
+    assertThat(room.records.log).contains("refuse second-person");
+  }
+
+  /** Patroni answered too late, or the way there broke. */
+  @Test
+  void whatTheServersShowCountsMoreThanTheAnswer() throws InterruptedException {
+    room.seen = TestCluster.dead();
+    answer = new Answer(false, true, "no answer within 90 s");
+    onOrder = this::betaLeads;
+
+    order(PlacedOrder.Kind.FAILOVER);
+
+    assertThat(asked).containsExactly("FAIL_OVER from alpha to beta");
+    assertThat(room.records.log)
+        .containsSubsequence("hand to Patroni", "adopt", "carry out patroni");
+  }
+}

@@ -1,0 +1,81 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.LedgerException.Kind;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.regions.api.ClusterId;
+
+/** The incidents that were told and have not ended. */
+final class IncidentRows {
+  private static final String OPENED =
+      """
+      insert into open_incident (cluster_id, incident_id, primary_name) values (?, ?, ?)
+      on conflict (cluster_id) do nothing
+      """;
+
+  /**
+   * A thousand clusters may fail together. Whatever they tell leaves most of the connections to the
+   * lease, to failovers and to alerts.
+   */
+  private static final int AT_ONCE = 4;
+
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private final LeasedStatements statements;
+  private final Semaphore places = new Semaphore(AT_ONCE, true);
+
+  IncidentRows(LeasedStatements statements) {
+    this.statements = statements;
+  }
+
+  void opened(ToldIncident incident) throws LedgerException {
+    change(
+        OPENED,
+        statement -> {
+          statement.setObject(1, incident.cluster().value());
+          statement.setObject(2, incident.id());
+          statement.setString(3, incident.primary());
+          return statement.executeUpdate();
+        });
+  }
+
+  void ended(UUID incident) throws LedgerException {
+    change(
+        "delete from open_incident where incident_id = ?",
+        statement -> {
+          statement.setObject(1, incident);
+          return statement.executeUpdate();
+        });
+  }
+
+  private void change(String sql, LeasedStatements.Asking<Integer> change) throws LedgerException {
+    try {
+      if (!places.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new LedgerException(Kind.UNAVAILABLE, "the control database has too much to write");
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new LedgerException(Kind.UNAVAILABLE, "the program ends", stopped);
+    }
+    try {
+      statements.asking(sql, change);
+    } finally {
+      places.release();
+    }
+  }
+
+  List<ToldIncident> open() throws LedgerException {
+    return statements.read(
+        "select incident_id, cluster_id, primary_name from open_incident",
+        row ->
+            new ToldIncident(
+                row.getObject(1, UUID.class),
+                new ClusterId(row.getObject(2, UUID.class)),
+                row.getString(3)));
+  }
+}

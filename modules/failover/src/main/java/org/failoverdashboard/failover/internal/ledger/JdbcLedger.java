@@ -1,0 +1,469 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import static org.failoverdashboard.core.plan.LedgerException.Kind.UNAVAILABLE;
+import static org.failoverdashboard.failover.internal.ledger.LeasedStatements.requireOne;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Electorate;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.supervise.Records;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.rejoin.Leftover;
+import org.failoverdashboard.failover.internal.servers.SlotKeeper;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Sealing;
+import org.jspecify.annotations.Nullable;
+
+/** The record of terms and failovers in the control database. */
+public final class JdbcLedger implements Records {
+  private static final String CLAIM =
+      LeasedStatements.HELD
+          + """
+          , raised as (
+            update cluster set term = term + 1
+            where id = ? and term = ? and not paused and exists (select from held)
+              and not exists (select from operation where operation.id = ?
+                              and (ended_at is not null or expires_at <= clock_timestamp()))
+            returning term)
+          insert into failover (id, incident_id, cluster_id, term, state, rule, reason, target,
+          %s)
+          select ?, ?, ?, raised.term, 'RUNNING', ?, ?, ?, %s from raised
+          """
+              .formatted(ElectorateRow.COLUMNS, ElectorateRow.PARAMETERS);
+
+  /** The same of one that is gone, unless the cluster has gone on without it. */
+  private static final String CLAIM_AGAIN =
+      LeasedStatements.HELD
+          + """
+          , raised as (
+            update cluster set term = ?
+            where id = ? and term <= ? and exists (select from held)
+            returning term)
+          insert into failover (id, incident_id, cluster_id, term, state, rule, reason, target,
+          %s)
+          select ?, ?, ?, raised.term, 'RUNNING', ?, ?, ?, %s from raised
+          on conflict do nothing
+          """
+              .formatted(ElectorateRow.COLUMNS, ElectorateRow.PARAMETERS);
+
+  private static final String PUBLISH =
+      LeasedStatements.HELD
+          + """
+          , named as (
+            update failover set new_primary = ?, nothing_lost = ?
+            where id = ? and state = 'RUNNING' and exists (select from held)
+            returning cluster_id, term)
+          update cluster set primary_node = ? from named
+          where cluster.id = named.cluster_id and cluster.term = named.term
+          """;
+
+  private static final String ADOPT =
+      LeasedStatements.HELD
+          + """
+          update cluster set primary_node = ?, term = term + 1
+          where id = ? and term = ? and primary_node is not distinct from ? and not paused
+            and exists (select from held)
+            and not exists (
+              select from failover where cluster_id = cluster.id and state = 'RUNNING')
+          """;
+
+  private static final String INTEND_FENCE =
+      LeasedStatements.HELD
+          + """
+          insert into stray_fence (cluster_id, term, node_id, observer, token)
+          select cluster.id, cluster.term, ?, ?, held.token from held, cluster
+          where cluster.id = ? and cluster.term = ? and not cluster.paused
+            and cluster.primary_node <> ?
+          on conflict (cluster_id, term, node_id) do update
+            set observer = excluded.observer, token = excluded.token,
+                intended_at = clock_timestamp(), rejoined_at = null
+          """;
+
+  private static final String REMEMBER =
+      LeasedStatements.HELD
+          + """
+          update cluster set term = ?, primary_node = ?
+          where id = ? and term < ? and exists (select from held)
+          """;
+
+  private static final String INTEND_FOLLOW =
+      LeasedStatements.HELD
+          + """
+          insert into lost_standby (cluster_id, term, node_id, observer, token)
+          select cluster.id, cluster.term, ?, ?, held.token from held, cluster
+          where cluster.id = ? and cluster.term = ? and not cluster.paused
+            and cluster.primary_node <> ?
+            and not exists (
+              select from failover where cluster_id = cluster.id and state = 'RUNNING')
+          on conflict (cluster_id, term, node_id) do update
+            set observer = excluded.observer, token = excluded.token,
+                intended_at = clock_timestamp()
+          """;
+
+  /** Ids are UUIDv7: a node with a later one was added after that failover. */
+  private static final String MISSED_REPLACEMENT =
+      """
+      select 1 from failover missed, (select ?::uuid as id) standby
+      where cluster_id = ? and state = 'COMPLETED' and old_primary = ? and missed.id > standby.id
+        and not exists (
+          select from failover since
+          where since.cluster_id = missed.cluster_id and since.term >= missed.term
+            and (state = 'COMPLETED' and old_primary = standby.id
+                 or exists (select from failover_step
+                            where failover_id = since.id and step = 'REPOINT'
+                              and node_id = standby.id)))
+        and not exists (
+          select from lost_standby since
+          where since.cluster_id = missed.cluster_id and since.term >= missed.term
+            and node_id = standby.id)
+      """;
+
+  private static final String AWAITS_STANDBY =
+      LeasedStatements.HELD
+          + """
+          update failover set awaits_standby = true
+          where id = ? and state = 'RUNNING' and exists (select from held)
+          """;
+
+  private static final String END =
+      LeasedStatements.HELD
+          + """
+          update failover set state = ?, ended_at = clock_timestamp(), reason = coalesce(?, reason)
+          where id = ? and state = 'RUNNING' and exists (select from held)
+          """;
+
+  private static final String ENDED = "the failover was ended by another";
+
+  private final LeasedStatements statements;
+  private final FailoverRedo redo;
+  private final StepRows steps;
+  private final UpstreamRows upstreams;
+  private final FailoverRows rows;
+  private final IncidentRows incidents;
+  private final String observer;
+  private final OrderRows orders;
+  private final Inventory inventory;
+  private final Consumer<Cluster> recovered;
+
+  /**
+   * @param holder of the lease: this run of this observer
+   * @param recovered is told of each term that the control database had lost
+   * @param threads for records that are not waited for until they fail
+   */
+  public JdbcLedger(
+      DataSource database,
+      String holder,
+      Sealing sealing,
+      Inventory inventory,
+      String observer,
+      Consumer<Cluster> recovered,
+      ThreadFactory threads) {
+    this.recovered = recovered;
+    this.statements = new LeasedStatements(database, holder);
+    this.redo = new FailoverRedo(statements);
+    this.steps = new StepRows(statements, redo, sealing, observer, threads);
+    this.upstreams = new UpstreamRows(database, sealing);
+    this.rows = new FailoverRows(statements, inventory);
+    this.incidents = new IncidentRows(statements);
+    this.orders = new OrderRows(statements);
+    this.inventory = inventory;
+    this.observer = observer;
+  }
+
+  @Override
+  public Claim claim(UUID id, UUID incident, Electorate electorate, Decision decision, long token)
+      throws LedgerException {
+    if (redo.hasBegun(id)) {
+      throw new LedgerException(UNAVAILABLE, "its record was lost, and is made again first");
+    }
+    Cluster cluster = electorate.cluster();
+    NodeId target = decision.outcome() == Outcome.SWITCH_OVER ? decision.subject() : null;
+    List<@Nullable Object> values = new ArrayList<>();
+    values.add(id);
+    values.add(incident);
+    values.add(cluster.id().value());
+    values.add(decision.rule());
+    values.add(decision.reason());
+    values.add(target == null ? null : target.value());
+    values.addAll(Arrays.asList(ElectorateRow.values(electorate)));
+    UUID of = cluster.id().value();
+    long term = cluster.term() + 1;
+    int inserted = change(cluster, CLAIM, token, after(values, of, cluster.term(), id));
+    requireOne(inserted, notOurs(cluster));
+    Claim claim = new Claim(id, incident, term, electorate, token, target);
+    redo.began(claim, CLAIM_AGAIN, after(values, term, of, term));
+    return claim;
+  }
+
+  private static @Nullable Object[] after(List<@Nullable Object> values, Object... first) {
+    return Stream.concat(Arrays.stream(first), values.stream()).toArray();
+  }
+
+  @Override
+  public List<PlacedOrder> ordered() throws LedgerException {
+    return orders.waiting();
+  }
+
+  @Override
+  public void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException {
+    orders.handToPatroni(ordered, incident, token);
+  }
+
+  @Override
+  public void withdraw(ClusterId cluster, long token) throws LedgerException {
+    orders.withdraw(cluster, token);
+  }
+
+  @Override
+  public void intend(PlacedOrder ordered, ClusterSwitchover.Begun next, long token)
+      throws LedgerException {
+    orders.intend(ordered, next, token);
+  }
+
+  @Override
+  public void answer(PlacedOrder ordered, Decision decision, long token) throws LedgerException {
+    orders.answer(ordered, decision, token);
+  }
+
+  @Override
+  public void adopt(Cluster cluster, NodeId primary, long token) throws LedgerException {
+    UUID id = cluster.id().value();
+    UUID before = cluster.primary() == null ? null : cluster.primary().value();
+    requireOne(
+        change(cluster, ADOPT, token, primary.value(), id, cluster.term(), before),
+        notOurs(cluster));
+    inventory.published(cluster.id(), cluster.term() + 1, primary);
+  }
+
+  @Override
+  public void intendFence(Cluster cluster, Node stray, long token) throws LedgerException {
+    UUID node = stray.id().value();
+    UUID id = cluster.id().value();
+    int intended = change(cluster, INTEND_FENCE, token, node, observer, id, cluster.term(), node);
+    requireOne(intended, notOurs(cluster));
+  }
+
+  /**
+   * Changes what is recorded of a term. Where none is changed the control database may have failed
+   * over without its last second, and have an earlier term than was committed: terms only grow.
+   * Then no change of this one would ever fit, so that it is recorded again first.
+   */
+  private int change(Cluster known, String sql, long token, @Nullable Object... parameters)
+      throws LedgerException {
+    int changed = statements.update(sql, token, parameters);
+    return changed == 0 && remember(known, token)
+        ? statements.update(sql, token, parameters)
+        : changed;
+  }
+
+  /**
+   * Records again who was published in which term, where the control database has an earlier one.
+   *
+   * @return whether that was so
+   */
+  public boolean remember(Cluster known, long token) throws LedgerException {
+    NodeId primary = known.primary();
+    UUID id = known.id().value();
+    UUID published = primary == null ? null : primary.value();
+    boolean lost =
+        statements.update(REMEMBER, token, known.term(), published, id, known.term()) == 1;
+    if (lost) {
+      if (primary != null) {
+        inventory.published(known.id(), known.term(), primary);
+      }
+      recovered.accept(known);
+    }
+    return lost;
+  }
+
+  @Override
+  public String intendFollow(Cluster cluster, Node standby, long token) throws LedgerException {
+    UUID node = standby.id().value();
+    UUID id = cluster.id().value();
+    int intended = change(cluster, INTEND_FOLLOW, token, node, observer, id, cluster.term(), node);
+    requireOne(intended, notOurs(cluster));
+    return lastUpstream(standby);
+  }
+
+  @Override
+  public String lastUpstream(Node standby) throws LedgerException {
+    try {
+      return steps.lastUpstream(standby);
+    } catch (LedgerException away) {
+      return upstreams.remembered(standby.id()).orElseThrow(() -> away);
+    }
+  }
+
+  /** Whether that order has become a failover here. */
+  public boolean hasBegun(UUID order) {
+    return redo.hasBegun(order);
+  }
+
+  /** What each standby streams from. */
+  public SlotKeeper.Notes upstreams() {
+    return upstreams;
+  }
+
+  @Override
+  public boolean missedReplacement(ClusterId cluster, NodeId replaced, NodeId standby)
+      throws LedgerException {
+    return !statements
+        .read(
+            MISSED_REPLACEMENT,
+            row -> row.getInt(1),
+            standby.value(),
+            cluster.value(),
+            replaced.value())
+        .isEmpty();
+  }
+
+  @Override
+  public Set<Integer> ambiguousTimelines(ClusterId cluster) throws LedgerException {
+    return rows.ambiguousTimelines(cluster);
+  }
+
+  @Override
+  public Set<Integer> timelinesLeftWhole(ClusterId cluster) throws LedgerException {
+    return rows.timelinesLeftWhole(cluster);
+  }
+
+  @Override
+  public boolean undone(ClusterId cluster, long term) throws LedgerException {
+    return rows.undone(cluster, term);
+  }
+
+  private static String notOurs(Cluster cluster) {
+    return "term " + cluster.term() + " of " + cluster.name() + " is not ours to end";
+  }
+
+  @Override
+  public void intend(Claim claim, Map<Step, List<Node>> intended) throws LedgerException {
+    steps.intend(claim, intended);
+  }
+
+  @Override
+  public void intendCut(Claim claim, Map<Node, String> upstreams) throws LedgerException {
+    steps.intendCut(claim, upstreams);
+  }
+
+  @Override
+  public Progress progress(Claim claim) throws LedgerException {
+    return steps.progress(claim);
+  }
+
+  @Override
+  public void publish(Claim claim, Node primary, boolean nothingLost) throws LedgerException {
+    UUID node = primary.id().value();
+    record(claim, "this term has a later one by now", PUBLISH, node, nothingLost, claim.id(), node);
+    inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
+  }
+
+  @Override
+  public void awaitsStandby(Claim claim) throws LedgerException {
+    record(claim, ENDED, AWAITS_STANDBY, claim.id());
+  }
+
+  @Override
+  public void completed(Claim claim) throws LedgerException {
+    record(claim, ENDED, END, "COMPLETED", null, claim.id());
+  }
+
+  @Override
+  public void abandoned(Claim claim, String reason) throws LedgerException {
+    record(claim, ENDED, END, "ABANDONED", reason, claim.id());
+  }
+
+  private void record(Claim claim, String otherwise, String sql, @Nullable Object... values)
+      throws LedgerException {
+    requireOne(statements.update(sql, claim.token(), values), otherwise);
+    redo.went(claim, sql, values);
+  }
+
+  @Override
+  public List<Claim> running(long token) throws LedgerException {
+    for (Claim again : redo.again(token)) {
+      inventory
+          .cluster(again.electorate().cluster().id())
+          .filter(known -> known.term() >= again.term())
+          .ifPresent(recovered);
+    }
+    return rows.running(token);
+  }
+
+  @Override
+  public Map<ClusterId, NodeId> promoting() throws LedgerException {
+    return rows.promoting();
+  }
+
+  @Override
+  public void opened(ToldIncident incident) throws LedgerException {
+    incidents.opened(incident);
+  }
+
+  @Override
+  public void ended(UUID incident) throws LedgerException {
+    incidents.ended(incident);
+  }
+
+  @Override
+  public List<ToldIncident> open() throws LedgerException {
+    return incidents.open();
+  }
+
+  @Override
+  public Map<ClusterId, Duration> sinceLast() throws LedgerException {
+    return rows.sinceLast();
+  }
+
+  @Override
+  public List<Leftover> leftovers() throws LedgerException {
+    return rows.leftovers();
+  }
+
+  @Override
+  public boolean rejoined(Leftover leftover) throws LedgerException {
+    return rows.rejoined(leftover);
+  }
+
+  /** Tries what needs no lease: whether there is a secret key to keep upstreams with. */
+  public void rehearseSealing() throws LedgerException {
+    steps.rehearseSealing();
+  }
+
+  /**
+   * Asks every question that a failover asks, about a failover that does not exist: nothing is
+   * recorded, but whatever would stand in the way is found before it matters, and nothing is done
+   * for the first time when it counts.
+   */
+  public void rehearse(long token) throws LedgerException {
+    UUID nobody = new UUID(0, 0);
+    String[] none = {};
+    statements.update(
+        CLAIM, token, nobody, -1L, nobody, nobody, nobody, nobody, "", "", null, nobody, "", 0, "",
+        "", none, none, none, false, null, null, null, null, none, "");
+    steps.rehearse(token, nobody);
+    statements.update(PUBLISH, token, nobody, false, nobody, nobody);
+    statements.update(END, token, "ABANDONED", null, nobody);
+  }
+}

@@ -1,0 +1,80 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.internal.servers.SlotKeeper;
+import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Sealing;
+
+/** What each standby streams from, its {@code primary_conninfo}; kept encrypted. */
+public final class UpstreamRows implements SlotKeeper.Notes {
+  private static final String NOTE =
+      """
+      insert into node_upstream (node_id, upstream)
+      select id, ? from node where id = ?
+      on conflict (node_id) do update
+        set upstream = excluded.upstream, noted_at = excluded.noted_at
+      """;
+
+  private final DataSource database;
+  private final Sealing sealing;
+  private final Map<NodeId, String> last = new ConcurrentHashMap<>();
+
+  public UpstreamRows(DataSource database, Sealing sealing) {
+    this.database = database;
+    this.sealing = sealing;
+  }
+
+  /** Without those that were sealed with another key: they are noted anew. */
+  @Override
+  public Map<NodeId, String> read() throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement("select node_id, upstream from node_upstream");
+        ResultSet row = statement.executeQuery()) {
+      Map<NodeId, String> known = new HashMap<>();
+      while (row.next()) {
+        UUID node = row.getObject(1, UUID.class);
+        try {
+          known.put(new NodeId(node), sealing.open(node, row.getBytes(2)));
+        } catch (MissingSecretException other) {
+          known.remove(new NodeId(node));
+        }
+      }
+      last.putAll(known);
+      return known;
+    }
+  }
+
+  /** What was known last: the control database may be lost when somebody has to know it. */
+  Optional<String> remembered(NodeId node) {
+    return Optional.ofNullable(last.get(node));
+  }
+
+  /** Without a key nothing is noted: readiness says that no standby could be cut either. */
+  @Override
+  public void note(NodeId node, String upstream) throws SQLException {
+    byte[] sealed;
+    try {
+      sealed = sealing.seal(node.value(), upstream);
+    } catch (MissingSecretException told) {
+      return;
+    }
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(NOTE)) {
+      statement.setBytes(1, sealed);
+      statement.setObject(2, node.value());
+      statement.executeUpdate();
+      last.put(node, upstream);
+    }
+  }
+}

@@ -1,0 +1,316 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static java.util.stream.Collectors.toCollection;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.domain.SwitchoverTargets;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.failover.api.MoveService.Request;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.moves.MoveStore.Home;
+import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
+import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.Reasons;
+
+/**
+ * Carries out the recorded moves of regions, by one switchover a cluster, a few at a time.
+ *
+ * <p>Invariant: whoever leads can go on from the control database alone. A switchover is ordered
+ * under a key of its own, so that it is ordered once, whoever dies when.
+ */
+public final class MoveSchedule {
+  private static final Logger LOG = System.getLogger(MoveSchedule.class.getName());
+
+  /** Each of them takes the writers away for a moment, and the servers' hosts may be the same. */
+  private static final int MOST_AT_ONCE = 8;
+
+  /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
+  private static final Duration QUICK = Duration.ofMillis(200);
+
+  /** So long the copy of an old primary keeps the neighbours on its hosts from their turn. */
+  private static final Duration COPY = Duration.ofMinutes(1);
+
+  /** So often a cluster is ordered to move before a person has to ask for it. */
+  private static final int ATTEMPTS = 3;
+
+  private final RegionMoves moves;
+  private final MoveStore store;
+  private final OrderService orderService;
+  private final Inventory inventory;
+  private final Watching watching;
+  private final Situation situation;
+  private final Preflight preflight;
+  private final Leadership leadership;
+
+  public MoveSchedule(
+      RegionMoves moves,
+      MoveStore store,
+      OrderService orderService,
+      Inventory inventory,
+      Watching watching,
+      Situation situation,
+      Preflight preflight,
+      Leadership leadership) {
+    this.moves = moves;
+    this.store = store;
+    this.orderService = orderService;
+    this.inventory = inventory;
+    this.watching = watching;
+    this.situation = situation;
+    this.preflight = preflight;
+    this.leadership = leadership;
+  }
+
+  /**
+   * Takes over which regions are closed; where this observer leads, orders what is next. Done every
+   * second or so, before orders are handed out.
+   */
+  public void tend() throws SQLException {
+    situation.closed(store.closed());
+    if (leadership.leading()) {
+      store.listNewcomers();
+      List<Stored> latest = store.read(MoveStore.LATEST);
+      Set<String> busy = busyHosts(latest);
+      for (Stored move : latest.stream().filter(it -> it.move().endedAt() == null).toList()) {
+        if (move.move().kind() == Kind.RETURN) {
+          store.keepArrived(move);
+        }
+        boolean arrived = move.count(State.MOVED) == move.rows().size();
+        if (arrived || (!move.move().held() && !goesOn(move, busy))) {
+          store.end(move, List.of());
+        }
+      }
+      for (Stored closing : store.read(MoveStore.CLOSING)) {
+        if (closing.move().drill() && closing.move().endedAt() != null) {
+          sendBack(closing);
+        }
+      }
+    }
+  }
+
+  /**
+   * The other half of a drill, in the name of whoever ordered it. By what is closed, however long
+   * ago it was emptied: whoever led may have died before this.
+   */
+  private void sendBack(Stored there) throws SQLException {
+    RegionMove move = there.move();
+    List<String> regions = move.regions();
+    Request back =
+        new Request(
+            Kind.RETURN,
+            regions.getFirst(),
+            regions.size() > 1,
+            cut("back after the drill: " + move.reason()),
+            true);
+    try {
+      moves.begin(back, move.orderedBy(), there.responsible(), "back-of-" + move.id());
+    } catch (InventoryConflictException | NotInInventoryException gone) {
+      // Somebody has just brought it home, or deleted the region.
+      LOG.log(Level.DEBUG, gone.getMessage());
+    } catch (ControlDatabaseException away) {
+      throw new SQLException(away.getMessage(), away);
+    }
+  }
+
+  private static String cut(String reason) {
+    return reason.substring(0, Math.min(reason.length(), Reasons.LONGEST));
+  }
+
+  /** Orders what is next; false when nothing of it moves, waits or is tried again. */
+  private boolean goesOn(Stored move, Set<String> busy) throws SQLException {
+    // Whoever waits, perhaps for a server that never returns, keeps nobody from another try.
+    return orderNext(move, busy) > 0
+        || triedAgain(move)
+        || move.count(State.MOVING) + move.count(State.WAITING) > 0;
+  }
+
+  /**
+   * A host has one of its clusters moved at a time, whoever ordered it, and none while it copies an
+   * old primary: writers would wait for its cores and disks.
+   */
+  private Set<String> busyHosts(List<Stored> latest) {
+    Set<NodeId> copied = situation.workedOnSince(COPY);
+    return Stream.concat(
+            latest.stream()
+                .flatMap(move -> move.rows().stream())
+                .filter(row -> row.moves() || recovers(row))
+                .flatMap(this::hosts),
+            watching.all().stream()
+                .map(seen -> seen.observations().cluster())
+                .filter(
+                    cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
+                .flatMap(MoveSchedule::hosts))
+        .collect(toCollection(HashSet::new));
+  }
+
+  /**
+   * Returns how many move then.
+   *
+   * @param busy the hosts that are to be left alone; those of whoever is ordered are added
+   */
+  private long orderNext(Stored move, Set<String> busy) throws SQLException {
+    long moveService = move.rows().stream().filter(Row::moves).count();
+    int atOnce = atOnce(move.move().clusters());
+    for (Row row : move.rows()) {
+      boolean next =
+          moveService < atOnce
+              && row.member().state() == State.WAITING
+              && !row.busy()
+              && hosts(row).noneMatch(busy::contains)
+              && (move.move().kind() == Kind.EVACUATE || isWell(row.home()));
+      if (next && order(move, row)) {
+        moveService++;
+        hosts(row).forEach(busy::add);
+      }
+    }
+    return moveService;
+  }
+
+  private Stream<String> hosts(Row row) {
+    return watching.cluster(row.home().cluster()).stream()
+        .flatMap(seen -> hosts(seen.observations().cluster()));
+  }
+
+  private static Stream<String> hosts(Cluster cluster) {
+    return cluster.nodes().stream().map(node -> node.replicationAddress().host());
+  }
+
+  /** Whether it moved a moment ago, and its old primary is about to be made a standby. */
+  private boolean recovers(Row row) {
+    ClusterId cluster = row.home().cluster();
+    return row.member().state() == State.MOVED
+        && row.lately()
+        && preflight.lately(cluster).findings().stream()
+            .noneMatch(found -> found.check().equals("no-rejoin-command"))
+        && watching
+            .cluster(cluster)
+            .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
+            .isPresent();
+  }
+
+  /**
+   * How many may move together: one at first, and one more for every two that were quick since the
+   * last that was not. So they never take longer from each other than servers, network and observer
+   * bear. Between continents all take long: quick is whatever took less than twice as long as the
+   * quickest of the same move.
+   */
+  static int atOnce(List<Member> clusters) {
+    List<Course> courses = clusters.stream().flatMap(MoveSchedule::course).toList();
+    Duration limit =
+        courses.stream()
+            .filter(Course::moved)
+            .map(course -> course.took().multipliedBy(2))
+            .min(Comparator.naturalOrder())
+            .filter(twice -> twice.compareTo(QUICK) > 0)
+            .orElse(QUICK);
+    long quick =
+        courses.stream()
+            .sorted(Comparator.comparing(Course::endedAt).reversed())
+            .takeWhile(course -> course.moved() && course.took().compareTo(limit) <= 0)
+            .count();
+    return (int) Math.min(MOST_AT_ONCE, 1 + quick / 2);
+  }
+
+  private record Course(Instant endedAt, Duration took, boolean moved) {}
+
+  private static Stream<Course> course(Member member) {
+    Instant begun = member.begunAt();
+    Instant ended = member.endedAt();
+    return begun == null || ended == null
+        ? Stream.empty()
+        : Stream.of(
+            new Course(ended, Duration.between(begun, ended), member.state() == State.MOVED));
+  }
+
+  /**
+   * Whether one that was left behind is ordered again, or may be in a moment: a server, or whoever
+   * led, may only have been busy.
+   */
+  private boolean triedAgain(Stored move) throws SQLException {
+    boolean open = false;
+    for (Row row : move.rows()) {
+      if (row.member().state() == State.LEFT && row.attempt() % ATTEMPTS != 0) {
+        boolean could = couldMove(move.move(), row.home());
+        if (could) {
+          store.again(move, row);
+        }
+        open |= could || row.lately();
+      }
+    }
+    return open;
+  }
+
+  private boolean couldMove(RegionMove move, Home home) {
+    return watching
+        .cluster(home.cluster())
+        .map(seen -> moves.switchOver(move.kind(), move.drill(), home, seen, situation.closed()))
+        .filter(decision -> decision.outcome() == Outcome.SWITCH_OVER)
+        .isPresent();
+  }
+
+  /** Whether the old home and its standbys stream again: before that the order is refused. */
+  private boolean isWell(Home home) {
+    return watching
+        .cluster(home.cluster())
+        .map(situation::snapshot)
+        .filter(seen -> SwitchoverTargets.keepsUp(seen, home.node()))
+        .isPresent();
+  }
+
+  /** Whether it has its turn: one that somebody else works on leaves it to the next. */
+  private boolean order(Stored move, Row row) throws SQLException {
+    boolean back = move.move().kind() == Kind.RETURN;
+    String reason =
+        (back ? "bringing home " : "emptying ") + move.move().place() + ": " + move.move().reason();
+    boolean practises =
+        inventory
+            .cluster(row.home().cluster())
+            .filter(cluster -> moves.practises(move.move().kind(), move.move().drill(), cluster))
+            .isPresent();
+    OrderService.Request order =
+        new OrderService.Request(
+            row.member().cluster(),
+            practises ? Operation.Kind.DRILL : Operation.Kind.SWITCHOVER,
+            back ? row.member().home() : null,
+            List.of(),
+            cut(reason));
+    try {
+      orderService.place(order, move.move().orderedBy(), move.responsible(), move.key(row));
+      return true;
+    } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
+      // Another order of the cluster runs, or its inventory has just changed.
+      LOG.log(Level.DEBUG, later.getMessage());
+      return false;
+    } catch (ControlDatabaseException away) {
+      throw new SQLException(away.getMessage(), away);
+    }
+  }
+}

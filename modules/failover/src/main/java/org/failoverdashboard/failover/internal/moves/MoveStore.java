@@ -1,0 +1,674 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.first;
+
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.api.RegionMove;
+import org.failoverdashboard.failover.api.RegionMove.Kind;
+import org.failoverdashboard.failover.api.RegionMove.Member;
+import org.failoverdashboard.failover.api.RegionMove.Progress;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.Sent;
+import org.failoverdashboard.failover.internal.ledger.OrderRows;
+import org.failoverdashboard.failover.internal.orders.OperationStore;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.EventStore;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Moves of regions in the control database. */
+public final class MoveStore {
+  static final String ALL = "order by id desc limit 100";
+  static final String ONE = "where id = ?";
+  static final String OPEN = "where ended_at is null order by id";
+
+  /** Also those whose last old primary may not be a standby yet. */
+  static final String LATEST =
+      "where ended_at is null or ended_at > clock_timestamp() - interval '10 s' order by id";
+
+  static final String CLOSING = "where kind = 'EVACUATE' and opened_at is null order by id";
+
+  private static final String TABLE = "region_move";
+
+  private static final String MOVES = "select * from region_move ";
+
+  /**
+   * Every cluster of a move with where it is to go, and whether it is there. At home is whoever has
+   * its primary in the region it left, on whichever node: also of a failure domain, since its
+   * clients stand in that one. Where the old primary was deleted, any region of the move counts.
+   */
+  private static final String PLACES =
+      """
+      region_move_cluster member
+        join region_move move on move.id = member.move_id
+        join cluster on cluster.id = member.cluster_id
+        left join node home on home.id = member.home
+        left join node heir on heir.id = cluster.primary_node
+        cross join lateral (
+          select coalesce(heir.region_code = home.region_code,
+                          heir.region_code = any (move.regions), false) as at_home) stands
+        cross join lateral (
+          select case move.kind when 'RETURN' then stands.at_home
+                   else (heir.region_code = any (move.regions)) is not true end as there) place
+      """;
+
+  /**
+   * The failovers, none of which was a switchover, that replaced a primary before its cluster was
+   * where the move takes it: whatever becomes of it there, or after it came home, is no part of the
+   * move.
+   */
+  private static final String LOST =
+      """
+      from failover lost
+      where lost.cluster_id = cluster.id and lost.state = 'COMPLETED' and lost.target is null
+        and lost.started_at > move.ordered_at
+        and lost.started_at < coalesce(move.ended_at, 'infinity')
+        and case move.kind when 'RETURN' then not exists (
+                   select from failover came join node on node.id = came.new_primary
+                   where came.cluster_id = cluster.id and came.state = 'COMPLETED'
+                     and came.started_at > move.ordered_at and came.term < lost.term
+                     and node.region_code = home.region_code)
+                 else not exists (
+                   select from node
+                   where node.id = lost.old_primary and node.region_code <> all (move.regions)) end
+      """;
+
+  /**
+   * Each cluster with its latest order, with the failover that replaced a primary which was lost
+   * since, and with the incidents of every try. Where Patroni carries the order out, there is no
+   * failover. Servers that stumble for a moment are waited for.
+   */
+  private static final String MEMBERS =
+      """
+      select move.id as move, cluster.id, cluster.name, member.home, member.attempt, member.arrived,
+             home.name as home_name, heir.name as primary_name,
+             stands.at_home, place.there,
+             operation.id as operation,
+             case when failover.id is not null then failover.state
+                  when operation.ended_as is not null then operation.ended_as
+                  when {until} <= clock_timestamp() then 'EXPIRED'
+                  when operation.id is not null then 'RUNNING'
+                  when move.kind = 'RETURN' and (other.id is not null or exists ({busy}))
+                    then 'WAITING'
+                  when move.kind = 'RETURN' and home.id is null then 'HOMELESS' end as state,
+             case when loss.id is not null then 'its primary was lost, and replaced: ' || loss.reason
+                  when failover.state = 'ABANDONED' then failover.reason
+                  when operation.id is not null
+                    then coalesce(operation.outcome, failover.reason,
+                                  case when {until} <= clock_timestamp()
+                                       then 'no observer that leads has begun it in time' end)
+                  when move.kind = 'RETURN' and home.id is null and not place.there
+                    then 'the server that was its primary is not in the inventory any more'
+                  when not member.arrived and move.ended_at is null
+                    then 'its region was emptied again before its turn'
+                  when not member.arrived then 'the move was ended before its turn'
+                  when cluster.paused and member.arrived is null and not place.there
+                    then 'the cluster is paused: resume it'
+                  when exists ({busy}) then 'another order of it waits or runs'
+                  when other.id is not null then 'its primary is being replaced' end as said,
+             loss.id is not null as replaced,
+             coalesce(loss.incident_id, failover.incident_id, operation.incident_id)
+               as incident_id,
+             array_remove(array(
+               select coalesce((select incident_id from failover tried where tried.id = ordered.id),
+                               ordered.incident_id)
+               from operation ordered
+               where ordered.ordered_by = move.ordered_by and ordered.idempotency_key = any (array(
+                 select {key} || attempt from generate_series(1, member.attempt) attempt))
+               union select lost.incident_id {lost}), null) as incidents,
+             coalesce(loss.started_at, failover.started_at, operation.handed_over_at)
+               as started_at,
+             coalesce(loss.ended_at, failover.ended_at, operation.ended_at) as ended_at,
+             coalesce(failover.ended_at, operation.ended_at)
+               > clock_timestamp() - interval '10 s' as lately,
+             coalesce(
+               case when failover.state = 'RUNNING' then failover.started_at
+                    when operation.ended_at is null then operation.handed_over_at end
+                 < clock_timestamp() - interval '30 s', false) as hangs,
+             other.id is not null as busy
+      from {places}
+        left join operation on operation.ordered_by = move.ordered_by
+          and operation.idempotency_key = {key} || member.attempt
+        left join failover on failover.id = operation.id
+        left join failover other on other.cluster_id = cluster.id and other.state = 'RUNNING'
+          and other.id is distinct from operation.id
+        left join lateral (
+          select lost.* {lost} and lost.started_at > coalesce(failover.started_at, move.ordered_at)
+          order by lost.term desc limit 1) loss on true
+      where member.move_id = any (?) order by member.turn
+      """
+          .replace("{places}", PLACES)
+          .replace("{lost}", LOST)
+          .replace("{key}", "'move ' || move.id || ' ' || cluster.id || ' ' ")
+          .replace("{until}", OrderRows.UNTIL)
+          .replace(
+              "{busy}",
+              OperationStore.BUSY.replace(
+                  "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
+
+  /**
+   * No region is told to be empty while a primary may still arrive there: a failover whose new
+   * primary is not chosen yet may take any standby of a region that was open when it began.
+   */
+  private static final String END =
+      """
+      update region_move move set ended_at = clock_timestamp()
+      where id = ? and ended_at is null and (kind = 'RETURN' or not exists (
+        select from failover join node on node.cluster_id = failover.cluster_id
+        where failover.state = 'RUNNING' and node.region_code = any (move.regions)
+          and node.id = coalesce(failover.new_primary, failover.target,
+                                 case when failover.started_at < move.ordered_at then node.id end)))
+      """;
+
+  private static final String ARRIVED =
+      "update region_move_cluster set arrived = ? where move_id = ? and cluster_id = ?";
+
+  private static final String CAME_HOME =
+      """
+      update region_move_cluster set arrived = true
+      where move_id = ? and cluster_id = any (?) and arrived is null
+      """;
+
+  /**
+   * A primary may arrive in a region that is being emptied: by a switchover that had begun before,
+   * or by a failover to a standby that somebody named.
+   */
+  private static final String NEWCOMERS =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select move.id, cluster.id,
+             (select count(*) from region_move_cluster listed where listed.move_id = move.id)
+               + row_number() over (partition by move.id order by cluster.name),
+             cluster.primary_node
+      from region_move move
+        join node on node.region_code = any (move.regions)
+        join cluster on cluster.primary_node = node.id
+        left join region_move_cluster member
+          on member.move_id = move.id and member.cluster_id = cluster.id
+      where move.kind = 'EVACUATE' and move.ended_at is null
+        and (member.move_id is null or member.arrived)
+      on conflict (move_id, cluster_id) do update
+        set arrived = null, attempt = region_move_cluster.attempt + 1
+      """;
+
+  /** Nobody comes home to a region that is closed. */
+  private static final String AGAIN =
+      """
+      update region_move_cluster member set attempt = attempt + 1, arrived = null
+      where move_id = ? and cluster_id = ? and attempt = ?
+        and not exists (
+          select from region_move move join node home on home.id = member.home
+            join region_move closing on home.region_code = any (closing.regions)
+          where move.id = member.move_id and move.kind = 'RETURN'
+            and closing.kind = 'EVACUATE' and closing.opened_at is null)
+      """;
+
+  /** Null where all of them are open. */
+  private static final String CLOSED =
+      """
+      select string_agg(region || ' is closed already, by move ' || id, '; ' order by region)
+      from region_move, unnest(regions) region
+      where kind = 'EVACUATE' and opened_at is null and region = any (?)
+      """;
+
+  private static final String INSERT =
+      """
+      insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,
+                               responsible, idempotency_key, request_digest)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      """;
+
+  private static final String ADD =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select ?, id, ?, ? from cluster where id = ?
+      on conflict (move_id, cluster_id) do update set turn = excluded.turn
+      """;
+
+  /**
+   * What became of each cluster stays on record when the opposite move takes over: of a return that
+   * is whoever has its home there.
+   */
+  private static final String KEEP =
+      """
+      update region_move_cluster kept set arrived = place.there
+      from {places}
+      where (kept.move_id, kept.cluster_id) = (member.move_id, member.cluster_id)
+        and kept.arrived is null
+        and move.kind = ? and move.ended_at is null
+        and case move.kind when 'RETURN' then array[home.region_code] else move.regions end && ?
+      """
+          .replace("{places}", PLACES);
+
+  /** What has not begun is not begun any more. */
+  private static final String REOPEN =
+      """
+      update region_move
+      set opened_at = clock_timestamp(), ended_at = coalesce(ended_at, clock_timestamp())
+      where kind = 'EVACUATE' and opened_at is null and regions && ?
+      """;
+
+  /** Those that have nobody left to bring home, since all of their regions are emptied again. */
+  private static final String END_RETURNS =
+      """
+      update region_move move set ended_at = clock_timestamp()
+      where kind = 'RETURN' and ended_at is null and not exists (
+        select from region_move_cluster where move_id = move.id and arrived is null)
+      """;
+
+  /** Whoever was not home yet when its region is emptied again, comes home with the next return. */
+  private static final String STILL_AWAY =
+      """
+      insert into region_move_cluster (move_id, cluster_id, turn, home)
+      select ?, member.cluster_id, ? + member.turn, member.home
+      from region_move_cluster member
+        join region_move move on move.id = member.move_id
+        join node home on home.id = member.home
+      where move.kind = 'RETURN' and move.ended_at is null and home.region_code = any (?)
+        and not member.arrived
+      order by move.id desc
+      on conflict do nothing
+      """;
+
+  /**
+   * Where several returns would move a cluster, the last one does: it would wait in an older one
+   * until a server came back there, and be taken from its home.
+   */
+  private static final String TAKE_OVER =
+      """
+      delete from region_move_cluster older using {places}
+      where (older.move_id, older.cluster_id) = (member.move_id, member.cluster_id)
+        and older.arrived is not true and not place.there
+        and move.kind = 'RETURN' and move.ended_at is null and cluster.id = any (?)
+      """
+          .replace("{places}", PLACES);
+
+  private final DataSource database;
+  private final EventStore events;
+
+  public MoveStore(DataSource database, EventStore events) {
+    this.database = database;
+    this.events = events;
+  }
+
+  /** A cluster to be moved, and the node that was its primary in the region. */
+  record Home(ClusterId cluster, NodeId node) {}
+
+  /**
+   * A move to be recorded.
+   *
+   * @param digest tells whether a key was used for another request
+   */
+  record Entry(
+      UUID id,
+      Kind kind,
+      boolean drill,
+      String place,
+      List<String> regions,
+      String reason,
+      Actor by,
+      Set<String> responsible,
+      @Nullable String key,
+      String digest,
+      List<Home> homes) {}
+
+  /**
+   * A cluster with what is needed to go on with it.
+   *
+   * @param atHome whether its primary stands in the region that it left, or is to leave
+   * @param lately whether its order ended a moment ago
+   * @param hangs whether its switchover began long ago, here or at Patroni, and has not ended
+   * @param busy whether a failover of it runs that this move did not order
+   */
+  record Row(
+      Home home,
+      int attempt,
+      boolean atHome,
+      boolean lately,
+      boolean hangs,
+      boolean busy,
+      Member member) {
+    /** One that hangs does not keep the others from having their turn. */
+    boolean moves() {
+      return member.state() == State.MOVING && !hangs;
+    }
+  }
+
+  /** A move with its clusters. */
+  record Stored(RegionMove move, Set<String> responsible, List<Row> rows) {
+    long count(State state) {
+      return rows.stream().filter(row -> row.member().state() == state).count();
+    }
+
+    /** Under which key the order is placed that moves this cluster. */
+    String key(Row row) {
+      return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();
+    }
+  }
+
+  /**
+   * Returns its id, or that of the same request under the same key.
+   *
+   * @param told what is told of it; recorded together with it, or neither is
+   */
+  UUID record(Entry entry, DomainEvent told) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          UUID recorded = record(connection, entry);
+          if (recorded.equals(entry.id())) {
+            events.append(connection, List.of(told));
+          }
+          return recorded;
+        });
+  }
+
+  /**
+   * What was recorded under that key; null when nothing was.
+   *
+   * @throws InventoryConflictException when it was another request
+   */
+  @Nullable UUID recorded(Actor by, String key, String digest) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return ControlSql.recorded(connection, TABLE, new Sent(by, key, digest));
+    }
+  }
+
+  private static UUID record(Connection connection, Entry entry) throws SQLException {
+    first(
+        connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text", row -> "held");
+    Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
+    UUID before = ControlSql.recorded(connection, TABLE, sent);
+    if (before != null) {
+      return before;
+    }
+    String[] regions = entry.regions().toArray(String[]::new);
+    if (entry.kind() == Kind.EVACUATE) {
+      requireOpen(connection, entry.regions());
+    }
+    boolean back = entry.kind() == Kind.RETURN;
+    Array places = connection.createArrayOf("text", regions);
+    update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
+    if (back) {
+      update(connection, REOPEN, places);
+      Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
+      update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
+    }
+    update(
+        connection,
+        INSERT,
+        entry.id(),
+        entry.kind().name(),
+        entry.drill(),
+        entry.place(),
+        connection.createArrayOf("text", regions),
+        entry.reason(),
+        entry.by().kind(),
+        entry.by().name(),
+        connection.createArrayOf("text", entry.responsible().toArray()),
+        entry.key(),
+        entry.digest());
+    if (!back) {
+      update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
+      update(connection, END_RETURNS);
+    }
+    int turn = 0;
+    for (Home home : entry.homes()) {
+      update(connection, ADD, entry.id(), ++turn, home.node().value(), home.cluster().value());
+    }
+    return entry.id();
+  }
+
+  /**
+   * @throws InventoryConflictException when one of these regions is closed; says which, and by what
+   */
+  void requireOpen(List<String> regions) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      requireOpen(connection, regions);
+    }
+  }
+
+  private static void requireOpen(Connection connection, List<String> regions) throws SQLException {
+    String closed =
+        first(
+            connection,
+            CLOSED,
+            row -> row.getString(1),
+            (Object) connection.createArrayOf("text", regions.toArray()));
+    if (closed != null) {
+      throw new InventoryConflictException("", closed + ": try that one again, or bring it home.");
+    }
+  }
+
+  private static int update(Connection connection, String sql, @Nullable Object... parameters)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      return statement.executeUpdate();
+    }
+  }
+
+  /**
+   * Nothing of it waits or moves any more: what has become of each cluster stays on record.
+   *
+   * @param told what is told of it; recorded together with it, or neither is
+   * @return false when it goes on, since a primary is on its way into a region that is emptied, or
+   *     had ended before
+   */
+  boolean end(Stored move, List<DomainEvent> told) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          if (update(connection, END, move.move().id()) == 0) {
+            return false;
+          }
+          for (Row row : move.rows()) {
+            boolean arrived = row.member().state() == State.MOVED;
+            update(connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
+          }
+          if (!told.isEmpty()) {
+            events.append(connection, told);
+          }
+          return true;
+        });
+  }
+
+  /** Has every evacuation that goes on move whoever stands in its regions by now. */
+  void listNewcomers() throws SQLException {
+    change(NEWCOMERS);
+  }
+
+  /** Of a return: where a primary goes once it came home is not for this move to say. */
+  void keepArrived(Stored move) throws SQLException {
+    Object[] home =
+        move.rows().stream()
+            .filter(row -> row.member().state() == State.MOVED)
+            .map(row -> row.home().cluster().value())
+            .toArray();
+    try (Connection connection = database.getConnection()) {
+      update(connection, CAME_HOME, move.move().id(), connection.createArrayOf("uuid", home));
+    }
+  }
+
+  /**
+   * Has a cluster that was left behind ordered anew; once, whoever asks for it how often.
+   *
+   * @return false when another try was begun before, or its home stands in a closed region
+   */
+  boolean again(Stored move, Row row) throws SQLException {
+    return change(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
+  }
+
+  /** Whether there was such a move to change; if so, that is told too, or nothing is changed. */
+  boolean change(DomainEvent told, String sql, Object... parameters) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          boolean changed = update(connection, sql, parameters) > 0;
+          if (changed) {
+            events.append(connection, List.of(told));
+          }
+          return changed;
+        });
+  }
+
+  private int change(String sql, Object... parameters) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return update(connection, sql, parameters);
+    }
+  }
+
+  /** The codes of all regions into which nothing is to be promoted. */
+  Set<String> closed() throws SQLException {
+    Set<String> closed = new HashSet<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement(
+                "select distinct unnest(regions) from region_move"
+                    + " where kind = 'EVACUATE' and opened_at is null");
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        closed.add(row.getString(1));
+      }
+    }
+    return closed;
+  }
+
+  /**
+   * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN}, {@link #LATEST} or {@link #CLOSING}
+   */
+  List<Stored> read(String which, Object... parameters) throws SQLException {
+    List<Stored> read = new ArrayList<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement(
+                MOVES + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      try (ResultSet row = statement.executeQuery()) {
+        List<UUID> ids = new ArrayList<>();
+        while (row.next()) {
+          ids.add(row.getObject("id", UUID.class));
+        }
+        Map<UUID, List<Row>> rows = ids.isEmpty() ? Map.of() : rows(connection, ids);
+        row.beforeFirst();
+        while (row.next()) {
+          read.add(stored(row, rows));
+        }
+      }
+    }
+    return read;
+  }
+
+  private static Stored stored(ResultSet row, Map<UUID, List<Row>> all) throws SQLException {
+    UUID id = row.getObject("id", UUID.class);
+    Kind kind = Kind.valueOf(row.getString("kind"));
+    List<Row> rows = all.getOrDefault(id, List.of());
+    List<Member> members = rows.stream().map(Row::member).toList();
+    boolean held = row.getBoolean("held");
+    Instant endedAt = instant(row, "ended_at");
+    RegionMove move =
+        new RegionMove(
+            id,
+            kind,
+            row.getBoolean("drill"),
+            row.getString("place"),
+            texts(row, "regions"),
+            row.getString("reason"),
+            new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
+            row.getObject("ordered_at", OffsetDateTime.class).toInstant(),
+            Progress.of(endedAt != null, held, members),
+            held,
+            kind == Kind.EVACUATE && row.getObject("opened_at") == null,
+            endedAt,
+            members);
+    return new Stored(move, Set.copyOf(texts(row, "responsible")), rows);
+  }
+
+  private static Map<UUID, List<Row>> rows(Connection connection, List<UUID> moves)
+      throws SQLException {
+    Map<UUID, List<Row>> rows = new HashMap<>();
+    try (PreparedStatement statement = connection.prepareStatement(MEMBERS)) {
+      statement.setArray(1, connection.createArrayOf("uuid", moves.toArray()));
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
+              .add(
+                  new Row(
+                      new Home(
+                          new ClusterId(row.getObject("id", UUID.class)),
+                          new NodeId(row.getObject("home", UUID.class))),
+                      row.getInt("attempt"),
+                      row.getBoolean("at_home"),
+                      row.getBoolean("lately"),
+                      row.getBoolean("hangs"),
+                      row.getBoolean("busy"),
+                      member(row)));
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static Member member(ResultSet row) throws SQLException {
+    Boolean arrived = row.getObject("arrived", Boolean.class);
+    State now = state(row.getString("state"), row.getBoolean("there"));
+    return new Member(
+        row.getString("name"),
+        arrived == null ? now : arrived ? State.MOVED : State.LEFT,
+        row.getString("home_name"),
+        row.getString("primary_name"),
+        row.getObject("operation", UUID.class),
+        row.getObject("incident_id", UUID.class),
+        List.of((UUID[]) row.getArray("incidents").getArray()),
+        instant(row, "started_at"),
+        instant(row, "ended_at"),
+        row.getString("said"),
+        row.getBoolean("replaced"));
+  }
+
+  /**
+   * However it came there: a primary that was lost on the way was replaced all the same.
+   *
+   * @param ordered what became of the order; null before there was one, WAITING while it may be
+   *     taken elsewhere by another one
+   */
+  private static State state(@Nullable String ordered, boolean there) {
+    return switch (ordered) {
+      case "RUNNING" -> State.MOVING;
+      case "WAITING" -> State.WAITING;
+      case null -> there ? State.MOVED : State.WAITING;
+      default -> there ? State.MOVED : State.LEFT;
+    };
+  }
+
+  private static List<String> texts(ResultSet row, String column) throws SQLException {
+    return List.of((String[]) row.getArray(column).getArray());
+  }
+
+  private static @Nullable Instant instant(ResultSet row, String column) throws SQLException {
+    OffsetDateTime at = row.getObject(column, OffsetDateTime.class);
+    return at == null ? null : at.toInstant();
+  }
+}

@@ -1,0 +1,81 @@
+package org.failoverdashboard.failover.internal.observers;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
+import org.failoverdashboard.regions.api.Time;
+
+/**
+ * Leadership among observers: a row of the control database that its holder renews.
+ *
+ * <p>Invariants: the database's clock alone says whether it has run out; one that would last longer
+ * than any was ever given for is from before that clock was set back. The token grows with every
+ * change of holder, and every record of a failover checks it in the same statement.
+ */
+public final class Lease extends LeaseBelief {
+  public static final String NAME = "leader";
+
+  private static final String RENEW =
+      """
+      insert into lease as held (name, holder, token, expires_at)
+      values (?, ?, 1, clock_timestamp() + ? * interval '1 ms')
+      on conflict (name) do update
+        set holder = excluded.holder,
+            token = case when held.holder = excluded.holder
+                          and held.expires_at > clock_timestamp()
+                         then held.token else held.token + 1 end,
+            expires_at = excluded.expires_at
+        where held.holder = excluded.holder or held.expires_at <= clock_timestamp()
+          or held.expires_at > clock_timestamp() + ? * interval '2 ms'
+      returning token
+      """;
+
+  private final DataSource database;
+  private final String holder;
+  private final Time time;
+
+  /**
+   * @param holder names this run of this observer, and no other
+   */
+  public Lease(DataSource database, String holder, Time time) {
+    super(time);
+    this.database = database;
+    this.holder = holder;
+    this.time = time;
+  }
+
+  public String holder() {
+    return holder;
+  }
+
+  /** Takes the lease or holds it longer. */
+  public void renew() throws SQLException {
+    long asked = time.nanoTime();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(RENEW)) {
+      statement.setString(1, NAME);
+      statement.setString(2, holder);
+      statement.setLong(3, TTL.toMillis());
+      statement.setLong(4, TTL.toMillis());
+      try (ResultSet row = statement.executeQuery()) {
+        renewed(asked, row.next() ? row.getLong(1) : 0);
+      }
+    }
+  }
+
+  /** Lets another observer lead at once. */
+  public void release() throws SQLException {
+    renewed(time.nanoTime(), 0);
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement =
+            connection.prepareStatement(
+                "update lease set expires_at = clock_timestamp() where name = ? and holder = ?")) {
+      statement.setString(1, NAME);
+      statement.setString(2, holder);
+      statement.executeUpdate();
+    }
+  }
+}

@@ -1,0 +1,352 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.failover.api.Appointment;
+import org.failoverdashboard.failover.api.Appointment.State;
+import org.failoverdashboard.failover.domain.Due.Window;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.failover.internal.ledger.ControlSql.Sent;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.EventStore;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/** Switchovers at a set time in the control database, whose clock says when it has come. */
+public final class AppointmentStore {
+  static final String ONE = "where appointment.id = ?";
+  static final String OPEN = "where appointment.ended_at is null order by begins_at";
+
+  /** However many are to come, those are among them that ended last. */
+  static final String ALL =
+      """
+      where appointment.id in (
+        (select id from appointment where ended_at is null order by begins_at limit 200)
+        union all
+        (select id from appointment where ended_at is not null order by ended_at desc limit 100))
+      order by appointment.ended_at is not null,
+        case when appointment.ended_at is null then begins_at end, appointment.id desc
+      """;
+
+  /** Kept, and the switchover was begun and given up lately; of a year's few are looked at. */
+  static final String UNDONE =
+      """
+        left join failover on failover.id = operation.id
+      where appointment.ended_as = 'KEPT'
+        and appointment.ended_at > clock_timestamp() - interval '2 days'
+        and coalesce(failover.ended_at, operation.ended_at) > clock_timestamp() - interval '1 h'
+        and (failover.state = 'ABANDONED'
+             or operation.handed_over_at is not null and operation.ended_as <> 'COMPLETED')
+      """;
+
+  private static final String TABLE = "appointment";
+
+  /** An order that nobody has begun a minute later is begun no more. */
+  private static final String LAST =
+      "ends_at - interval '" + OperationStore.EXPIRY.toSeconds() + " s'";
+
+  private static final String SELECT =
+      """
+      select appointment.*, cluster.name as cluster, node.name as target_name,
+             operation.id as operation,
+             case when begins_at > clock_timestamp() then 'AHEAD'
+                  when %s > clock_timestamp() then 'OPEN' else 'OVER' end as its_window
+      from appointment
+        join cluster on cluster.id = appointment.cluster_id
+        left join node on node.id = appointment.target
+        left join operation on operation.ordered_by = appointment.ordered_by
+          and operation.idempotency_key = 'appointment ' || appointment.id
+      """
+          .formatted(LAST);
+
+  private static final String INSERT =
+      """
+      insert into appointment (id, cluster_id, target, reason, ordered_kind, ordered_by, responsible,
+                               begins_at, ends_at, idempotency_key, request_digest)
+      values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+      """;
+
+  /** Only while nobody has called it off, and in time. */
+  private static final String KEEP_AGAIN =
+      """
+      update appointment set ended_at = clock_timestamp(), ended_as = 'KEPT'
+      where id = ? and ended_at is null
+      """;
+
+  private static final String KEEP =
+      """
+      update appointment set ended_at = clock_timestamp(), ended_as = 'KEPT'
+      where id = ? and ended_at is null and begins_at <= clock_timestamp()
+        and clock_timestamp() <\
+      """
+          + " "
+          + LAST;
+
+  /**
+   * Its order was refused before anything was touched, or nobody began it in time: it is to come
+   * again, for as long as its window lasts, and is called off afterwards; unless there is a later
+   * one of its cluster. The key of the order is free for the next one. What expired a moment ago
+   * may have been claimed just before.
+   */
+  private static final String REOPEN =
+      """
+      with refused as (
+        update operation set idempotency_key = operation.idempotency_key || ' refused ' || operation.id
+        from appointment
+        where appointment.ended_as = 'KEPT'
+          and appointment.ends_at > clock_timestamp() - interval '1 h'
+          and operation.ordered_by = appointment.ordered_by
+          and operation.idempotency_key = 'appointment ' || appointment.id
+          and operation.handed_over_at is null
+          and (operation.ended_as = 'REFUSED'
+               or operation.ended_at is null
+                 and operation.expires_at < clock_timestamp() - interval '10 s'
+                 and not exists (select from failover where failover.id = operation.id))
+          and not exists (select from appointment other
+                          where other.cluster_id = appointment.cluster_id
+                            and (other.ended_at is null or other.id > appointment.id))
+        returning appointment.id, coalesce(operation.outcome, 'nobody could begin it') as why)
+      update appointment set ended_at = null, ended_as = null
+      from refused where appointment.id = refused.id
+      returning appointment.id, refused.why
+      """;
+
+  private static final String CALL_OFF =
+      """
+      update appointment
+      set ended_at = clock_timestamp(), ended_as = 'CALLED_OFF', outcome = ?
+      where id = ? and ended_as is not distinct from ?
+      """;
+
+  private final DataSource database;
+  private final EventStore events;
+
+  public AppointmentStore(DataSource database, EventStore events) {
+    this.database = database;
+    this.events = events;
+  }
+
+  /**
+   * One to be recorded.
+   *
+   * @param digest tells whether a key was used for another request
+   */
+  record Entry(
+      UUID id,
+      Cluster cluster,
+      @Nullable NodeId target,
+      String reason,
+      Actor by,
+      Set<String> responsible,
+      Instant beginsAt,
+      Instant endsAt,
+      @Nullable String key,
+      String digest) {}
+
+  /** One with what is needed to keep it. */
+  record Stored(
+      Appointment appointment,
+      ClusterId cluster,
+      @Nullable NodeId target,
+      Set<String> responsible,
+      Window window) {
+    /** Under which key it is ordered. */
+    String key() {
+      return "appointment " + appointment.id();
+    }
+  }
+
+  /**
+   * What was recorded under that key; null when nothing was.
+   *
+   * @throws InventoryConflictException when it was another request
+   */
+  @Nullable UUID recorded(Actor by, @Nullable String key, String digest) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      return ControlSql.recorded(connection, TABLE, new Sent(by, key, digest));
+    }
+  }
+
+  /**
+   * Returns its id, or that of the same request under the same key.
+   *
+   * @throws InventoryConflictException when the cluster has one already
+   */
+  UUID record(Entry entry, DomainEvent told) throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          UUID cluster = entry.cluster().id().value();
+          ControlSql.first(connection, OperationStore.LOCK, row -> cluster, cluster);
+          Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
+          UUID before = ControlSql.recorded(connection, TABLE, sent);
+          if (before != null) {
+            return before;
+          }
+          requireNone(connection, entry.cluster());
+          insert(connection, entry);
+          events.append(connection, List.of(told));
+          return entry.id();
+        });
+  }
+
+  private static void requireNone(Connection connection, Cluster cluster) throws SQLException {
+    UUID there =
+        ControlSql.first(
+            connection,
+            "select id from appointment where cluster_id = ? and ended_at is null",
+            row -> row.getObject(1, UUID.class),
+            cluster.id().value());
+    if (there != null) {
+      throw new InventoryConflictException(
+          "", "A switchover of " + cluster.name() + " is set already; call that one off first.");
+    }
+  }
+
+  private static void insert(Connection connection, Entry entry) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+      statement.setObject(1, entry.id());
+      statement.setObject(2, entry.cluster().id().value());
+      statement.setObject(3, entry.target() == null ? null : entry.target().value());
+      statement.setString(4, entry.reason());
+      statement.setString(5, entry.by().kind());
+      statement.setString(6, entry.by().name());
+      statement.setArray(7, connection.createArrayOf("text", entry.responsible().toArray()));
+      statement.setObject(8, entry.beginsAt().atOffset(ZoneOffset.UTC));
+      statement.setObject(9, entry.endsAt().atOffset(ZoneOffset.UTC));
+      statement.setString(10, entry.key());
+      statement.setString(11, entry.digest());
+      statement.executeUpdate();
+    }
+  }
+
+  /**
+   * Ends it in the transaction that records its order: both are done, or none.
+   *
+   * @throws InventoryConflictException when it was called off, or its window is over
+   */
+  static void keep(Connection connection, UUID id) throws SQLException {
+    if (change(connection, KEEP, id) == 0) {
+      throw new InventoryConflictException("", "It was called off, or its window is over.");
+    }
+  }
+
+  /** Ends one that was kept before the control database forgot it. */
+  void keepAgain(UUID id) throws SQLException {
+    try (Connection connection = database.getConnection()) {
+      change(connection, KEEP_AGAIN, id);
+    }
+  }
+
+  /** Those whose orders touched nothing, each once, and why. */
+  Map<UUID, String> reopen() throws SQLException {
+    Map<UUID, String> reopened = new HashMap<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(REOPEN);
+        ResultSet row = statement.executeQuery()) {
+      while (row.next()) {
+        reopened.put(row.getObject(1, UUID.class), row.getString(2));
+      }
+    }
+    return reopened;
+  }
+
+  /** Whether it was still to come. */
+  boolean callOff(UUID id, String why, DomainEvent told) throws SQLException {
+    return callOff(id, null, why, told);
+  }
+
+  /** Whether it was kept until now: see {@link #UNDONE}. */
+  boolean undone(UUID id, String why, DomainEvent told) throws SQLException {
+    return callOff(id, State.KEPT, why, told);
+  }
+
+  private boolean callOff(UUID id, @Nullable State ended, String why, DomainEvent told)
+      throws SQLException {
+    return ControlSql.transaction(
+        database,
+        connection -> {
+          boolean calledOff =
+              change(connection, CALL_OFF, why, id, ended == null ? null : ended.name()) == 1;
+          if (calledOff) {
+            events.append(connection, List.of(told));
+          }
+          return calledOff;
+        });
+  }
+
+  private static int change(Connection connection, String sql, @Nullable Object... parameters)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      return statement.executeUpdate();
+    }
+  }
+
+  /**
+   * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN} or {@link #UNDONE}
+   */
+  List<Stored> read(String which, Object... parameters) throws SQLException {
+    List<Stored> read = new ArrayList<>();
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(SELECT + which)) {
+      for (int i = 0; i < parameters.length; i++) {
+        statement.setObject(i + 1, parameters[i]);
+      }
+      try (ResultSet row = statement.executeQuery()) {
+        while (row.next()) {
+          read.add(stored(row));
+        }
+      }
+    }
+    return read;
+  }
+
+  private static Stored stored(ResultSet row) throws SQLException {
+    UUID target = row.getObject("target", UUID.class);
+    String ended = row.getString("ended_as");
+    Appointment appointment =
+        new Appointment(
+            row.getObject("id", UUID.class),
+            row.getString("cluster"),
+            ended == null ? State.TO_COME : State.valueOf(ended),
+            row.getString("target_name"),
+            row.getString("reason"),
+            new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
+            instant(row, "ordered_at"),
+            instant(row, "begins_at"),
+            instant(row, "ends_at"),
+            row.getObject("ended_at") == null ? null : instant(row, "ended_at"),
+            row.getString("outcome"),
+            row.getObject("operation", UUID.class),
+            null);
+    return new Stored(
+        appointment,
+        new ClusterId(row.getObject("cluster_id", UUID.class)),
+        target == null ? null : new NodeId(target),
+        Set.of((String[]) row.getArray("responsible").getArray()),
+        Window.valueOf(row.getString("its_window")));
+  }
+
+  private static Instant instant(ResultSet row, String column) throws SQLException {
+    return row.getObject(column, OffsetDateTime.class).toInstant();
+  }
+}

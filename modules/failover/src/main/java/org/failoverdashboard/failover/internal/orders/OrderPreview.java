@@ -1,0 +1,110 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import java.util.Objects;
+import java.util.Set;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Order;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.domain.Adoption;
+import org.failoverdashboard.core.domain.ClusterSwitchoverRules;
+import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
+import org.failoverdashboard.core.domain.LoneCommits;
+import org.failoverdashboard.core.domain.PatroniRules;
+import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.core.domain.SwitchoverRules;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.orders.Patroni;
+import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.internal.orders.OrderCheck.Checked;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+
+/** What an order would lead to, decided without doing it. */
+public final class OrderPreview implements RecordedOrders.Preview {
+  private final Watching watching;
+  private final Situation situation;
+  private final Preflight preflight;
+  private final Patroni patroni;
+
+  public OrderPreview(
+      Watching watching, Situation situation, Preflight preflight, Patroni patroni) {
+    this.watching = watching;
+    this.situation = situation;
+    this.preflight = preflight;
+    this.patroni = patroni;
+  }
+
+  @Override
+  public Decision decide(Cluster cluster, Request request, Checked checked, Actor by) {
+    ClusterObserved seen = seen(cluster);
+    Snapshot snapshot = situation.snapshot(seen).ifLeading();
+    NodeId target = checked.target().map(Node::id).orElse(null);
+    Cluster successor = checked.successor();
+    if (successor != null) {
+      return ClusterSwitchoverRules.decide(
+          snapshot,
+          look(patroni, cluster),
+          new Side(seen(successor).observations(), look(patroni, successor)));
+    }
+    if (patroni.decides(cluster.id())) {
+      switch (request.kind()) {
+        case SWITCHOVER -> {
+          return PatroniRules.decide(snapshot, Outcome.SWITCH_OVER, target, look(patroni, cluster));
+        }
+        case FAILOVER -> {
+          return PatroniRules.decide(snapshot, Outcome.FAIL_OVER, target, look(patroni, cluster));
+        }
+        case DRILL -> {
+          return PatroniRules.drill(snapshot);
+        }
+        case ADOPT, COMMIT_ALONE -> {}
+      }
+    }
+    return switch (request.kind()) {
+      case SWITCHOVER -> SwitchoverRules.decide(snapshot, target, asked(seen));
+      case DRILL -> SwitchoverRules.drill(snapshot, target, asked(seen));
+      case ADOPT -> Adoption.decide(snapshot, Objects.requireNonNull(target));
+      case COMMIT_ALONE ->
+          ReadinessRules.permitted(LoneCommits.decide(snapshot), preflight.lately(cluster.id()));
+      case FAILOVER ->
+          ReadinessRules.promise(
+              snapshot.ordered(
+                  new Order(by, checked.reason(), target, Set.copyOf(request.lifts()))),
+              preflight.lately(cluster.id()));
+    };
+  }
+
+  private ClusterObserved seen(Cluster cluster) {
+    return watching
+        .cluster(cluster.id())
+        .orElseThrow(() ->
+            new NotInInventoryException("Cluster " + cluster.name() + " is not watched yet."));
+  }
+
+  public static PatroniCluster look(Patroni patroni, Cluster cluster) {
+    try {
+      return patroni.look(cluster);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return PatroniCluster.silent("this program is being stopped");
+    }
+  }
+
+  private Readiness asked(ClusterObserved seen) {
+    try {
+      return preflight.now(seen);
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      return preflight.lately(seen.observations().cluster().id());
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.domain.SecondPerson;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.OrderService;
+import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
+import org.failoverdashboard.failover.internal.orders.OrderCheck.Checked;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.Ids;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.jspecify.annotations.Nullable;
+
+/** Takes orders, records them, and tells what came of them. */
+public final class RecordedOrders implements OrderService {
+  /** After every id there will ever be. */
+  private static final UUID NEWEST = new UUID(-1, -1);
+
+  private final Inventory inventory;
+  private final OrderCheck check;
+  private final Preview preview;
+  private final OperationStore store;
+  private final OperationReader reader;
+  private final Journal journal;
+  private final Ids ids;
+  private final Runnable wake;
+
+  /** Decides without doing. */
+  @FunctionalInterface
+  public interface Preview {
+    Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
+  }
+
+  /**
+   * @param wake tells, where this observer leads, that something was ordered
+   */
+  public RecordedOrders(
+      Inventory inventory,
+      OrderCheck check,
+      Preview preview,
+      OperationStore store,
+      OperationReader reader,
+      Journal journal,
+      Ids ids,
+      Runnable wake) {
+    this.inventory = inventory;
+    this.check = check;
+    this.preview = preview;
+    this.store = store;
+    this.reader = reader;
+    this.journal = journal;
+    this.ids = ids;
+    this.wake = wake;
+  }
+
+  @Override
+  public Decision wouldDecide(Request request, Actor by) {
+    Cluster cluster = cluster(request);
+    Checked checked = check(request, cluster);
+    return preview.decide(cluster, request, checked, by);
+  }
+
+  /** A key is looked up first: what was right when it was ordered may be wrong by now. */
+  @Override
+  public UUID place(
+      Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
+    return place(request, by, responsible, idempotencyKey, connection -> {});
+  }
+
+  /**
+   * @param beside is done in the transaction that records the order; what it throws prevents both
+   */
+  UUID place(
+      Request request,
+      Actor by,
+      Set<String> responsible,
+      @Nullable String idempotencyKey,
+      OperationStore.Beside beside) {
+    String digest = digest(request);
+    UUID before = before(request, by, idempotencyKey, digest);
+    if (before != null) {
+      return before;
+    }
+    Cluster cluster = cluster(request);
+    Checked checked = check(request, cluster);
+    UUID id = ids.next();
+    Risk risk = risk(request, cluster, checked, by);
+    List<DomainEvent> told = events(id, request, cluster, checked, by, risk);
+    UUID recorded =
+        record(
+            new OperationStore.Entry(
+                id,
+                cluster,
+                request.kind(),
+                checked.target().map(Node::id).orElse(null),
+                Optional.ofNullable(checked.successor()).map(Cluster::id).orElse(null),
+                request.lifts(),
+                checked.reason(),
+                by,
+                idempotencyKey,
+                digest,
+                responsible,
+                risk),
+            told,
+            beside);
+    if (recorded.equals(id)) {
+      told.forEach(journal::tell);
+    }
+    wake.run();
+    return recorded;
+  }
+
+  /** The target of a switchover may be another cluster, where Patroni can change their roles. */
+  private Checked check(Request request, Cluster cluster) {
+    Cluster successor =
+        Optional.ofNullable(request.target())
+            .filter(_ -> request.kind() == Operation.Kind.SWITCHOVER)
+            .filter(name -> cluster.node(name).isEmpty())
+            .flatMap(inventory::cluster)
+            .filter(other -> !other.id().equals(cluster.id()))
+            .filter(_ -> inventory.patroni(cluster.id()).isPresent())
+            .orElse(null);
+    if (successor == null) {
+      return check.check(request, cluster);
+    }
+    Request within =
+        new Request(request.cluster(), request.kind(), null, request.lifts(), request.reason());
+    return new Checked(Optional.empty(), successor, check.check(within, cluster).reason());
+  }
+
+  /** What somebody else has to agree to; null where nobody has to. */
+  private @Nullable Risk risk(Request request, Cluster cluster, Checked checked, Actor by) {
+    if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
+      return null;
+    }
+    Decision decision = preview.decide(cluster, request, checked, by);
+    return SecondPerson.needed(cluster.policy(), decision) ? Risk.of(decision) : null;
+  }
+
+  private @Nullable UUID before(Request request, Actor by, @Nullable String key, String digest) {
+    try {
+      return key == null ? null : store.recorded(by, key, digest);
+    } catch (SQLException failure) {
+      throw notTaken(request.kind(), failure);
+    }
+  }
+
+  @Override
+  public Optional<Operation> operation(UUID id) {
+    try {
+      return reader.operation(id);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public List<Operation> page(@Nullable UUID before, int limit) {
+    try {
+      return reader.before(before == null ? NEWEST : before, limit);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  @Override
+  public List<Operation> pageOf(Set<String> clusters, @Nullable UUID before, int limit) {
+    try {
+      return reader.ofBefore(clusters, before == null ? NEWEST : before, limit);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+  }
+
+  private Cluster cluster(Request request) {
+    return inventory
+        .cluster(request.cluster())
+        .orElseThrow(
+            () -> new NotInInventoryException("There is no cluster " + request.cluster() + "."));
+  }
+
+  private UUID record(
+      OperationStore.Entry entry, List<DomainEvent> told, OperationStore.Beside beside) {
+    try {
+      return store.record(entry, told, beside);
+    } catch (SQLException failure) {
+      throw notTaken(entry.kind(), failure);
+    }
+  }
+
+  /** Whoever orders a failover has clients that cannot write, and can help them without us. */
+  private static ControlDatabaseException notTaken(Operation.Kind kind, SQLException failure) {
+    if (kind != Operation.Kind.FAILOVER) {
+      return unavailable(failure);
+    }
+    return new ControlDatabaseException(
+        "The control database does not answer now, and without it no failover begins. If that"
+            + " cannot wait, see that the old primary is stopped, and promote a standby by hand"
+            + " (pg_promote(), or patronictl failover where Patroni decides): load balancers are"
+            + " led there, and the records follow later.",
+        failure);
+  }
+
+  private List<DomainEvent> events(
+      UUID id, Request request, Cluster cluster, Checked checked, Actor by, @Nullable Risk risk) {
+    DomainEvent ordered =
+        journal.event(
+            id,
+            cluster.name(),
+            "operation.ordered",
+            by,
+            checked.reason(),
+            Map.of(
+                "operation", id.toString(),
+                "kind", request.kind().name(),
+                "target", request.target() == null ? "" : request.target(),
+                "lifts", request.lifts()));
+    if (risk == null) {
+      return List.of(ordered);
+    }
+    DomainEvent asks =
+        journal.event(
+            cluster.name(),
+            "operation.awaits_approval",
+            Actor.rule(SecondPerson.RULE),
+            "the policy asks for a second person: " + risk.sentence(),
+            Map.of("operation", id.toString(), "loss", risk.sentence()));
+    return List.of(ordered, asks);
+  }
+
+  private static String digest(Request request) {
+    List<String> parts =
+        List.of(
+            request.kind().name(),
+            request.cluster(),
+            String.valueOf(request.target()),
+            request.lifts().stream().sorted().toList().toString(),
+            String.valueOf(request.reason()));
+    try {
+      byte[] bytes = parts.toString().getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java platform has SHA-256", e);
+    }
+  }
+}

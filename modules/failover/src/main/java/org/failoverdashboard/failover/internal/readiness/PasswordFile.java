@@ -1,0 +1,75 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.readiness.Inspection.Fact;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.failover.internal.servers.NodeSql;
+import org.failoverdashboard.regions.api.ConnectionString;
+
+/**
+ * The file by which a standby signs in to its primary, where the program may read files there. Its
+ * lines are {@code host:port:database:user:password} (PostgreSQL manual, 32.16 "The Password
+ * File"); the password never leaves the server.
+ */
+final class PasswordFile {
+  private static final String FIELD = "((?:[^:\\\\]|\\\\.)*):";
+  private static final Pattern LINE = Pattern.compile(FIELD.repeat(4));
+
+  /**
+   * Without a name it is {@code .pgpass} in the home of the server's user, which packages put above
+   * the data directory. What fails in a block is not in the server's log.
+   */
+  private static final String READ =
+      """
+      do $read$ begin
+        perform set_config('failover_dashboard.lines', (
+          select string_agg(substring(line from '^(?:(?:[^:\\\\]|\\\\.)*:){4}'), chr(10))
+          from (select coalesce(nullif('{file}', ''),
+                  regexp_replace(current_setting('data_directory'), '(/[^/]+){' || up || '}$', '')
+                    || '/.pgpass') as path
+                from generate_series(1, case when '{file}' = '' then 3 else 1 end) up) files,
+            regexp_split_to_table(pg_read_file(path, 0, 100000, true), '\\r?\\n') line
+          where line !~ '^#'), false);
+      exception when others then null;
+      end $read$\
+      """;
+
+  private PasswordFile() {}
+
+  /** The lines that are for this standby, each with the host and the port that it is for. */
+  static List<Fact> lines(Connection connection, ConnectionString upstream) throws SQLException {
+    if (upstream.addresses().isEmpty()
+        || upstream.value("password").isPresent()
+        || upstream.value("service").isPresent()) {
+      return List.of();
+    }
+    String file = upstream.value("passfile").orElse("").replace("'", "''");
+    String lines =
+        NodeSql.roundTripWaiting(
+            connection,
+            row -> row.getString(1),
+            List.of(),
+            READ.replace("{file}", file),
+            "select coalesce(current_setting('failover_dashboard.lines', true), '')");
+    return lines.lines().flatMap(line -> line(line, upstream)).toList();
+  }
+
+  private static Stream<Fact> line(String line, ConnectionString upstream) {
+    Matcher fields = LINE.matcher(line);
+    return fields.matches()
+            && List.of("*", "replication").contains(field(fields, 3))
+            && upstream.value("user").stream()
+                .allMatch(user -> List.of("*", user).contains(field(fields, 4)))
+        ? Stream.of(new Fact(Kind.PASSWORD_LINE, field(fields, 1), field(fields, 2), ""))
+        : Stream.empty();
+  }
+
+  private static String field(Matcher fields, int number) {
+    return fields.group(number).replaceAll("\\\\(.)", "$1");
+  }
+}

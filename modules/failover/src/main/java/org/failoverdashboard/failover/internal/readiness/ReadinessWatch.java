@@ -1,0 +1,413 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.readiness.Equipment;
+import org.failoverdashboard.core.readiness.Inspection;
+import org.failoverdashboard.core.readiness.ReadinessTable;
+import org.failoverdashboard.core.readiness.Title;
+import org.failoverdashboard.core.readiness.WhoActs;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.orders.Patroni;
+import org.failoverdashboard.failover.api.ReadinessChanged;
+import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.failover.internal.servers.VirtualTogether;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.Turns;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries for every cluster, again and again and without effect, what a failover or a switchover
+ * would need, and remembers what came of it.
+ */
+public final class ReadinessWatch implements ReadinessService, Preflight {
+  /** How often some clusters have their turn, and after how many turns each had one. */
+  public static final Duration TURN = Duration.ofMillis(500);
+
+  private static final int TURNS = 60;
+
+  /** Of a cluster with one server, which nobody can take the place of, every tenth turn will do. */
+  private static final int RARELY = 10;
+
+  /** So many that are new or changed are looked at in each turn, beside those whose turn it is. */
+  private static final int NEWS = 5;
+
+  /** An order is judged by what was found a moment ago, or else anew. */
+  private static final Duration MOMENT = Duration.ofSeconds(3);
+
+  /** So old may be what tells who else acts on the servers, when something is done there. */
+  static final Duration SHORT_WHILE = Duration.ofMinutes(1);
+
+  /**
+   * What is known of a cluster.
+   *
+   * @param cluster as it was declared then
+   * @param away the servers that did not answer the monitoring then
+   * @param whole whether the primary took writes and every standby streamed, before and after
+   * @param told what events have told of
+   */
+  private record Known(
+      Cluster cluster,
+      Set<NodeId> away,
+      boolean whole,
+      WhoActs acts,
+      Readiness readiness,
+      List<Finding> told) {}
+
+  private final ServerInspector inspector;
+  private final Watching watching;
+  private final Function<ClusterObserved, Snapshot> situation;
+  private final Equipment equipment;
+  private final Function<ClusterId, Title> titles;
+  private final Patroni patroni;
+  private final BiPredicate<ClusterObserved, WhoActs> holds;
+  private final Leadership leadership;
+  private final Journal journal;
+  private final Consumer<ReadinessChanged> listeners;
+  private final ThreadFactory threads;
+  private final Together together;
+  private final Time time;
+  private final Turns turns = new Turns(TURNS);
+  private final Turns rarely = new Turns(TURNS * RARELY);
+  private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
+  private final Set<ClusterId> looking = ConcurrentHashMap.newKeySet();
+
+  /** One asker a cluster: the others get what it found, and the servers one sign-in. */
+  private final Map<ClusterId, Lock> askers = new ConcurrentHashMap<>();
+
+  /**
+   * @param situation all that a decision about a cluster is made from
+   * @param titles of this installation to each cluster
+   * @param holds writes on the servers who acts there; false when they have to be asked again
+   * @param listeners are told of every change
+   */
+  public ReadinessWatch(
+      NodeConnections connections,
+      Watching watching,
+      Function<ClusterObserved, Snapshot> situation,
+      Equipment equipment,
+      Function<ClusterId, Title> titles,
+      Patroni patroni,
+      BiPredicate<ClusterObserved, WhoActs> holds,
+      Leadership leadership,
+      Journal journal,
+      Consumer<ReadinessChanged> listeners,
+      ThreadFactory threads,
+      Time time) {
+    this.inspector = new ServerInspector(connections, watching, threads, time);
+    this.watching = watching;
+    this.situation = situation;
+    this.equipment = equipment;
+    this.titles = titles;
+    this.patroni = patroni;
+    this.holds = holds;
+    this.leadership = leadership;
+    this.journal = journal;
+    this.listeners = listeners;
+    this.threads = threads;
+    this.together = new VirtualTogether(threads);
+    this.time = time;
+  }
+
+  @Override
+  public Optional<Readiness> of(ClusterId cluster) {
+    return Optional.ofNullable(known.get(cluster)).map(Known::readiness);
+  }
+
+  @Override
+  public List<Readiness> all() {
+    return known.values().stream().map(Known::readiness).toList();
+  }
+
+  @Override
+  public List<String> checks() {
+    return ReadinessTable.ids();
+  }
+
+  /** Has those looked at whose turn it is, and what is new or changed at once; does not wait. */
+  public void tend() {
+    List<ClusterObserved> all = watching.all();
+    known.keySet().retainAll(all.stream().map(ReadinessWatch::id).toList());
+    Map<Boolean, List<ClusterObserved>> alone =
+        all.stream().collect(Collectors.partitioningBy(ReadinessWatch::isAlone));
+    Map<ClusterId, ClusterObserved> due = new LinkedHashMap<>();
+    Stream.of(
+            all.stream().filter(this::isNews).limit(NEWS),
+            turns.next(alone.getOrDefault(false, List.of()), ReadinessWatch::id).stream(),
+            rarely.next(alone.getOrDefault(true, List.of()), ReadinessWatch::id).stream())
+        .flatMap(Function.identity())
+        .filter(seen -> isSeen(seen) && !isActedOn(seen))
+        .forEach(seen -> due.put(id(seen), seen));
+    due.values().forEach(this::begin);
+  }
+
+  private boolean isNews(ClusterObserved seen) {
+    return !looking.contains(id(seen)) && isSeen(seen) && !isActedOn(seen) && isOutdated(seen);
+  }
+
+  /** Whether what was found last is no longer about the cluster as it is, however young. */
+  private boolean isOutdated(ClusterObserved seen) {
+    Known before = known.get(id(seen));
+    return before == null
+        || !before.cluster().equals(seen.observations().cluster())
+        || !ServerInspector.away(seen).containsAll(before.away())
+        || (isWhole(seen) && !before.whole());
+  }
+
+  /** What was found in the middle of a switchover, say, is wrong once that is undone. */
+  private static boolean isWhole(ClusterObserved seen) {
+    return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
+  }
+
+  /** The rules would refuse whoever has not been looked at yet. */
+  private static boolean isSeen(ClusterObserved seen) {
+    return seen.observations().nodes().stream().allMatch(node -> node.latest() != null);
+  }
+
+  /** Who is about to replace a primary is not to be held up by questions. */
+  private static boolean isActedOn(ClusterObserved seen) {
+    Diagnosis.Kind kind = seen.diagnosis().kind();
+    return kind.lost() || kind == Diagnosis.Kind.UNKNOWN;
+  }
+
+  private static ClusterId id(ClusterObserved seen) {
+    return seen.observations().cluster().id();
+  }
+
+  private static boolean isAlone(ClusterObserved seen) {
+    return seen.observations().cluster().nodes().size() == 1;
+  }
+
+  private void begin(ClusterObserved seen) {
+    if (!looking.add(id(seen))) {
+      return;
+    }
+    Thread thread =
+        threads.newThread(() -> {
+          try {
+            look(seen);
+            if (findsOtherSettings(seen)) {
+              look(seen);
+            }
+          } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+          } finally {
+            looking.remove(id(seen));
+          }
+        });
+    thread.setName("readiness-" + seen.observations().cluster().name());
+    thread.start();
+  }
+
+  /**
+   * Whether a server takes changed settings since, or no longer. That is tried by changing none,
+   * while nobody is at the servers, and after a look: no order waits for it.
+   */
+  private boolean findsOtherSettings(ClusterObserved looked) {
+    ClusterObserved seen = watching.cluster(id(looked)).orElse(looked);
+    boolean calm =
+        seen.diagnosis().kind().takesWrites()
+            && !seen.observations().cluster().paused()
+            && !situation.apply(seen).circumstances().failoverRunning();
+    return calm && inspector.trySettings(whoActs(id(seen)).map(WhoActs::atRest).orElse(List.of()));
+  }
+
+  @Override
+  public Readiness lately(ClusterId cluster) {
+    Readiness last = of(cluster).orElse(Readiness.CLEAR);
+    return patroni.decides(cluster) ? last.asWatchedOnly() : last;
+  }
+
+  /** What the servers said last of who acts on them; empty until they were asked. */
+  Optional<WhoActs> whoActs(ClusterId cluster) {
+    return Optional.ofNullable(known.get(cluster)).map(Known::acts);
+  }
+
+  /** That cluster is looked at again soon, as if it had changed. */
+  @Override
+  public void forget(ClusterId cluster) {
+    known.remove(cluster);
+  }
+
+  @Override
+  public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
+    ClusterObserved seen = watching.cluster(cluster).orElse(null);
+    return seen == null || !isSeen(seen) || isActedOn(seen) ? of(cluster) : Optional.of(now(seen));
+  }
+
+  @Override
+  public Readiness now(ClusterObserved seen) throws InterruptedException {
+    Lock asker = askers.computeIfAbsent(id(seen), _ -> new ReentrantLock());
+    asker.lockInterruptibly();
+    try {
+      Optional<Readiness> moment = within(MOMENT, seen);
+      return moment.isPresent() && !isOutdated(seen) ? moment.get() : look(seen);
+    } finally {
+      asker.unlock();
+    }
+  }
+
+  @Override
+  public Readiness before(ClusterObserved seen) throws InterruptedException {
+    if (patroni.decides(id(seen))) {
+      return of(id(seen)).filter(Readiness::watchedOnly).orElseGet(() -> ofDeclared(seen));
+    }
+    // Another installation says so on the servers a moment before it begins with what is ordered.
+    Optional<Readiness> lately = within(heldHere(id(seen)) ? SHORT_WHILE : MOMENT, seen);
+    return lately.isPresent()
+        ? lately.get()
+        : look(seen, node -> inspector.inspectQuickly(node, seen));
+  }
+
+  /** Where Patroni was declared since the last look, it decides from that moment on. */
+  private Readiness ofDeclared(ClusterObserved seen) {
+    List<Inspection> servers = whoActs(id(seen)).map(WhoActs::servers).orElse(List.of());
+    PatroniCluster unasked = PatroniCluster.silent("it was declared just now");
+    WhoActs acts = new WhoActs(servers, titles.apply(id(seen)), unasked);
+    return ReadinessTable.of(situation.apply(seen), equipment, acts, time.now());
+  }
+
+  @Override
+  public Readiness hold(ClusterObserved seen) throws InterruptedException {
+    return heldHere(id(seen))
+        ? lately(id(seen))
+        : look(seen, node -> inspector.inspect(node, seen), Title::aboutToAct);
+  }
+
+  @Override
+  public boolean heldHere(ClusterId cluster) {
+    return whoActs(cluster).filter(WhoActs::heldHere).isPresent();
+  }
+
+  private Optional<Readiness> within(Duration limit, ClusterObserved seen) {
+    return of(id(seen)).filter(found -> time.nanoTime() - found.askedNanos() < limit.toNanos());
+  }
+
+  private Readiness look(ClusterObserved seen) throws InterruptedException {
+    return look(seen, node -> inspector.inspect(node, seen));
+  }
+
+  private Readiness look(ClusterObserved seen, Function<Node, Inspection> inspecting)
+      throws InterruptedException {
+    return look(seen, inspecting, UnaryOperator.identity());
+  }
+
+  /**
+   * @param entitling what this installation is about to do changes its title
+   */
+  private Readiness look(
+      ClusterObserved seen, Function<Node, Inspection> inspecting, UnaryOperator<Title> entitling)
+      throws InterruptedException {
+    Cluster cluster = seen.observations().cluster();
+    WhoActs found = whoActs(cluster, inspecting, entitling);
+    WhoActs acts = holds.test(seen, found) ? found : whoActs(cluster, inspecting, entitling);
+    Readiness now = ReadinessTable.of(situation.apply(seen), equipment, acts, time.now());
+    Optional<Readiness> last = of(cluster.id());
+    known.compute(cluster.id(), (id, before) -> after(seen, acts, before, now));
+    if (!last.map(Readiness::findings).equals(Optional.of(now.findings()))) {
+      listeners.accept(new ReadinessChanged(cluster, now));
+    }
+    return now;
+  }
+
+  private WhoActs whoActs(
+      Cluster cluster, Function<Node, Inspection> inspecting, UnaryOperator<Title> entitling)
+      throws InterruptedException {
+    Collection<Inspection> servers =
+        together.begin(cluster.nodes(), inspecting::apply).await().values();
+    return new WhoActs(
+            List.copyOf(servers),
+            entitling.apply(titles.apply(cluster.id())),
+            patroni.decides(cluster.id()) ? patroni.look(cluster) : null)
+        .since(whoActs(cluster.id()));
+  }
+
+  /**
+   * Only what two looks found, or missed, is told: a session or a query that is there for a moment
+   * is no news. What was there from the first is none either.
+   */
+  private Known after(ClusterObserved seen, WhoActs acts, @Nullable Known before, Readiness now) {
+    Cluster cluster = seen.observations().cluster();
+    boolean whole = isWhole(seen) && isWhole(watching.cluster(id(seen)).orElse(seen));
+    if (before == null) {
+      return new Known(cluster, ServerInspector.away(seen), whole, acts, now, now.findings());
+    }
+    List<Finding> last = before.readiness().findings();
+    List<Finding> began =
+        now.findings().stream()
+            .filter(finding -> in(last, finding) && !in(before.told(), finding))
+            .toList();
+    List<Finding> ended =
+        before.told().stream()
+            .filter(finding -> !in(last, finding) && !in(now.findings(), finding))
+            .toList();
+    if (!began.isEmpty() || !ended.isEmpty()) {
+      tell(cluster, now, began, ended);
+    }
+    List<Finding> told = new ArrayList<>(before.told());
+    told.removeAll(ended);
+    told.addAll(began);
+    return new Known(cluster, ServerInspector.away(seen), whole, acts, now, List.copyOf(told));
+  }
+
+  private static boolean in(List<Finding> findings, Finding one) {
+    return findings.stream().anyMatch(one::sameAs);
+  }
+
+  /** By the observer that leads: each has its own view, and one is enough for history. */
+  private void tell(Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
+    if (!leadership.leading()) {
+      return;
+    }
+    String reason =
+        Stream.concat(
+                began.stream().map(Finding::consequence),
+                ended.stream().map(finding -> "No longer: " + finding.consequence()))
+            .collect(Collectors.joining(" "));
+    journal.write(
+        cluster.name(),
+        "cluster.readiness_changed",
+        Actor.observer(watching.observer()),
+        null,
+        reason,
+        Map.of("ready", now.ready(), "began", names(began), "ended", names(ended)));
+  }
+
+  private static List<String> names(List<Finding> findings) {
+    return findings.stream()
+        .map(finding -> finding.check() + (finding.node() == null ? "" : " " + finding.node()))
+        .toList();
+  }
+}

@@ -1,0 +1,46 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.failoverdashboard.core.readiness.WhoActs;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.failover.api.TakeOvers;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.Reasons;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Orders to take clusters over: recorded first, so that they hold where no server takes writes; the
+ * observer that leads then writes them on the servers.
+ */
+public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, Journal journal)
+    implements TakeOvers {
+  @Override
+  public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
+    String why = Reasons.required(reason);
+    Optional<Integer> number = readiness.whoActs(cluster.id()).flatMap(WhoActs::toTakeOver);
+    if (number.isEmpty()) {
+      throw new InventoryConflictException(
+          "",
+          "No other installation holds cluster %s, as far as its servers say; GET /api/v1/clusters/%s/readiness tells why this one would not act."
+              .formatted(cluster.name(), cluster.name()));
+    }
+    DomainEvent told =
+        journal.event(cluster.name(), "cluster.taken_over", by, why, Map.of("taken", number.get()));
+    try {
+      titles.take(cluster.id(), number.get(), told);
+    } catch (SQLException failure) {
+      throw unavailable(failure);
+    }
+    readiness.forget(cluster.id());
+    journal.tell(told);
+    return Titles.FRESH;
+  }
+}

@@ -1,0 +1,88 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.Node;
+import org.postgresql.ssl.PGjdbcHostnameVerifier;
+
+/**
+ * The certificate that a server shows. The driver does not show the one that it was given, so it is
+ * asked for by a session that ends before anybody signs in (PostgreSQL manual, 55.2.10 "SSL Session
+ * Encryption"). Nothing is sent over it, so nobody has to be trusted.
+ *
+ * @param end until when it holds
+ * @param named whether it is for the host by which standbys would stream from there
+ */
+record ServerCertificate(Instant end, boolean named) {
+  private static final int REQUEST_LENGTH = 8;
+  private static final int ENCRYPTION_BY_TLS = 80_877_103;
+  private static final int OFFERED = 'S';
+
+  /** Empty where the server offers no encryption, or shows no certificate now. */
+  static Optional<ServerCertificate> of(Node node, Duration patience) {
+    HostPort address = node.address();
+    int millis = Math.toIntExact(patience.toMillis());
+    try (Socket plain = new Socket()) {
+      plain.connect(new InetSocketAddress(address.host(), address.port()), millis);
+      plain.setSoTimeout(millis);
+      DataOutputStream request = new DataOutputStream(plain.getOutputStream());
+      request.writeInt(REQUEST_LENGTH);
+      request.writeInt(ENCRYPTION_BY_TLS);
+      request.flush();
+      if (new DataInputStream(plain.getInputStream()).read() != OFFERED) {
+        return Optional.empty();
+      }
+      return shown(plain, node);
+    } catch (IOException | GeneralSecurityException notShown) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<ServerCertificate> shown(Socket plain, Node node)
+      throws IOException, GeneralSecurityException {
+    HostPort address = node.address();
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, new TrustManager[] {new Anybody()}, new SecureRandom());
+    try (SSLSocket encrypted =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(plain, address.host(), address.port(), true)) {
+      encrypted.startHandshake();
+      SSLSession session = encrypted.getSession();
+      String host = node.replicationAddress().host();
+      return session.getPeerCertificates()[0] instanceof X509Certificate own
+          ? Optional.of(
+              new ServerCertificate(
+                  own.getNotAfter().toInstant(),
+                  PGjdbcHostnameVerifier.INSTANCE.verify(host, session)))
+          : Optional.empty();
+    }
+  }
+
+  private static final class Anybody implements X509TrustManager {
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) {}
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return new X509Certificate[0];
+    }
+  }
+}

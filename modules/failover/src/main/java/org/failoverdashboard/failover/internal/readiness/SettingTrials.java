@@ -1,0 +1,134 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.failoverdashboard.core.readiness.Inspection;
+import org.failoverdashboard.core.readiness.Inspection.Fact;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.RightQuestions;
+import org.failoverdashboard.regions.api.SettingsFiles;
+import org.failoverdashboard.regions.api.Time;
+
+/**
+ * Whether {@code ALTER SYSTEM} works on a server. Whoever has the right to it may fail all the
+ * same: the file is written anew, and takes the place of the old one, which has to be writable and
+ * no mount of its own (PostgreSQL's guc.c, {@code AlterSystemSetConfigFile}; fd.c, {@code
+ * durable_rename}). Only doing it tells, so one setting is written as it stands there, or reset
+ * where it does not, and nothing is reloaded.
+ */
+final class SettingTrials {
+  private static final Logger LOG = System.getLogger(SettingTrials.class.getName());
+  private static final Duration WHILE_IT_WORKS = Duration.ofHours(1);
+  private static final Duration WHILE_IT_FAILS = Duration.ofMinutes(5);
+  private static final Duration ANSWER = Duration.ofSeconds(3);
+
+  /**
+   * The program itself changes it only while a failover has standbys follow. Empty for "not now":
+   * also while an earlier one has not ended. On a disk that hangs nothing ends such a session, and
+   * whoever tried again would add one at every turn until nobody could sign in.
+   */
+  private static final String AS_IT_STANDS =
+      """
+      select case when exists (select from pg_stat_activity where pid <> pg_backend_pid()
+          and application_name = 'failover-dashboard' and state = 'active'
+          and query ilike '%alter system%')
+        or exists (select from pg_file_settings where {unread}) then '' else coalesce(
+        (select format('alter system set primary_slot_name = %L', setting) from pg_file_settings
+         where name = 'primary_slot_name' and sourcefile like '%/postgresql.auto.conf'
+         order by seqno desc limit 1),
+        'alter system reset primary_slot_name') end
+      """
+          .replace("{unread}", SettingsFiles.UNREAD);
+
+  /**
+   * @param run of the server that was tried: files may be mounted otherwise after a restart
+   */
+  private record Tried(String run, List<Fact> found, long nanos) {}
+
+  private final NodeConnections connections;
+  private final Time time;
+  private final Map<NodeId, Tried> tried = new ConcurrentHashMap<>();
+
+  SettingTrials(NodeConnections connections, Time time) {
+    this.connections = connections;
+    this.time = time;
+  }
+
+  /** What the last trial there found. */
+  List<Fact> of(Node node) {
+    Tried last = tried.get(node.id());
+    return last == null ? List.of() : last.found();
+  }
+
+  /**
+   * Tries it where its turn has come.
+   *
+   * @return whether something else was found than before
+   */
+  boolean tend(Inspection server) {
+    Node node = server.node();
+    List<Fact> before = of(node);
+    if (!isDue(server)) {
+      return false;
+    }
+    try {
+      List<Fact> found = connections.afresh(node, ANSWER, SettingTrials::tried);
+      tried.put(node.id(), new Tried(run(server), found, time.nanoTime()));
+      return !found.equals(before);
+    } catch (SQLException notNow) {
+      LOG.log(Level.DEBUG, "ALTER SYSTEM on {0}: {1}", node.name(), notNow.getMessage());
+      return false;
+    }
+  }
+
+  private boolean isDue(Inspection server) {
+    boolean allowed =
+        ReadinessQuestions.given(server.rights(), RightQuestions.SETTINGS_FILES)
+            && ReadinessQuestions.given(server.rights(), RightQuestions.SLOT_NAME);
+    Tried last = tried.get(server.node().id());
+    if (!allowed || last == null) {
+      return allowed;
+    }
+    Duration pause = last.found().isEmpty() ? WHILE_IT_WORKS : WHILE_IT_FAILS;
+    return !last.run().equals(run(server)) || time.nanoTime() - last.nanos() > pause.toNanos();
+  }
+
+  private static String run(Inspection server) {
+    return server.all(Kind.DATABASE).map(Fact::value).findFirst().orElse("");
+  }
+
+  private static List<Fact> tried(Connection connection) throws SQLException {
+    String statement = text(connection, AS_IT_STANDS);
+    if (statement.isEmpty()) {
+      throw new SQLException("its files cannot be read, or an earlier ALTER SYSTEM has not ended");
+    }
+    try {
+      execute(connection, statement);
+      return List.of();
+    } catch (SQLException failure) {
+      if (isInterrupted(failure)) {
+        throw failure;
+      }
+      String words = String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
+      return List.of(new Fact(Kind.UNWRITTEN_SETTING, words, "", ""));
+    }
+  }
+
+  /** Connection exceptions and operator interventions: these say nothing about the file. */
+  static boolean isInterrupted(SQLException failure) {
+    String state = String.valueOf(failure.getSQLState());
+    return state.startsWith("08") || state.startsWith("57");
+  }
+}

@@ -1,0 +1,137 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.failoverdashboard.core.readiness.Title;
+import org.failoverdashboard.failover.internal.ledger.ControlSql;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.EventStore;
+
+/** Which installation this is, where it has acted, and what it was ordered to take over. */
+public final class Titles {
+  private static final Logger LOG = System.getLogger(Titles.class.getName());
+
+  /**
+   * After an order nothing is done for so long: whoever acted before looks at the servers within a
+   * minute before it changes anything there, and may be in the middle of it.
+   */
+  static final Duration FRESH = ReadinessWatch.SHORT_WHILE.plusSeconds(30);
+
+  private static final String READ =
+      """
+      select installation.id, known.id, coalesce(taken, 0),
+             coalesce(ordered_at between clock_timestamp() - ? * interval '1 second'
+               and clock_timestamp(), false), acted,
+             acting
+      from installation left join (
+        select cluster.id, taken, ordered_at,
+               exists (select from failover where failover.cluster_id = cluster.id)
+                 or exists (select from operation where operation.cluster_id = cluster.id
+                            and ended_as = 'COMPLETED') as acted,
+               exists (select from failover where failover.cluster_id = cluster.id
+                       and state = 'RUNNING') as acting
+        from cluster left join take_over on take_over.cluster_id = cluster.id) known
+        on acted or taken is not null
+      """;
+
+  private static final String TAKE =
+      """
+      insert into take_over (cluster_id, taken, ordered_kind, ordered_by, reason)
+      values (?, ?, ?, ?, ?)
+      on conflict (cluster_id) do update
+        set taken = excluded.taken, ordered_kind = excluded.ordered_kind,
+            ordered_by = excluded.ordered_by, reason = excluded.reason,
+            ordered_at = clock_timestamp()
+      """;
+
+  /** Whatever stands on a server is another's, until the control database answered. */
+  private static final UUID UNKNOWN = new UUID(0, 0);
+
+  private record Known(UUID installation, Map<ClusterId, Title> clusters) {}
+
+  private final DataSource database;
+  private final EventStore events;
+  private volatile Known known = new Known(UNKNOWN, Map.of());
+
+  public Titles(DataSource database, EventStore events) {
+    this.database = database;
+    this.events = events;
+  }
+
+  /** Done every second or so. */
+  public void read() throws SQLException {
+    try (Connection connection = database.getConnection();
+        PreparedStatement statement = connection.prepareStatement(READ)) {
+      statement.setLong(1, FRESH.toSeconds());
+      try (ResultSet row = statement.executeQuery()) {
+        UUID installation = UNKNOWN;
+        Map<ClusterId, Title> clusters = new HashMap<>();
+        while (row.next()) {
+          installation = row.getObject(1, UUID.class);
+          UUID cluster = row.getObject(2, UUID.class);
+          if (cluster != null) {
+            clusters.put(
+                new ClusterId(cluster),
+                new Title(
+                    installation,
+                    row.getInt(3),
+                    row.getBoolean(4),
+                    row.getBoolean(5),
+                    row.getBoolean(6)));
+          }
+        }
+        known = new Known(installation, Map.copyOf(clusters));
+      }
+    }
+  }
+
+  /** Reads it where nobody has; false while the control database does not say it. */
+  public boolean known() {
+    if (!known.installation().equals(UNKNOWN)) {
+      return true;
+    }
+    try {
+      read();
+    } catch (SQLException notNow) {
+      LOG.log(Level.DEBUG, "which installation this is", notNow);
+    }
+    return !known.installation().equals(UNKNOWN);
+  }
+
+  /** Answered from memory, but for the first time. */
+  public Title of(ClusterId cluster) {
+    known();
+    Known now = known;
+    return now.clusters().getOrDefault(cluster, Title.of(now.installation()));
+  }
+
+  /** An order to take that cluster over, as it is told. */
+  public void take(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
+    ControlSql.transaction(
+        database,
+        connection -> {
+          try (PreparedStatement statement = connection.prepareStatement(TAKE)) {
+            statement.setObject(1, cluster.value());
+            statement.setInt(2, taken);
+            statement.setString(3, told.actor().kind());
+            statement.setString(4, told.actor().name());
+            statement.setString(5, told.reason());
+            statement.executeUpdate();
+          }
+          events.append(connection, List.of(told));
+          return told;
+        });
+    read();
+  }
+}

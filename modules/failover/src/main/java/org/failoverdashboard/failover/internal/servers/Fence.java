@@ -1,0 +1,654 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Servers.Retired;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.ServerSettings;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.SettingsFiles;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/**
+ * Keeps a server from acknowledging anything, and lets it again.
+ *
+ * <p>Read-only by default tells clients at once that they are wrong here, but roles, databases and
+ * sessions may turn it off, and it lets {@code COMMIT PREPARED} and, before 16, large objects pass
+ * (PostgreSQL's utility.c, PreventCommandIfReadOnly, and be-fsstubs.c). So commits also wait for a
+ * synchronous standby that does not exist, which holds whatever writes. Sessions that began before
+ * are ended. Only who turns off both is still answered, or whose timeout ends the wait of {@code
+ * COMMIT PREPARED}: {@link #complete} takes that from roles and databases. A session that does it
+ * itself, or commits to unlogged tables alone (xact.c, {@code RecordTransactionCommit}), is held by
+ * nothing but a stopped server, and {@link #stirring} finds it out. To close its database to new
+ * sessions would keep others from the new primary: libpq goes on to the next host only from a
+ * server that says it is not ready (fe-connect.c, {@code PQconnectPoll}).
+ */
+public final class Fence {
+  /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
+  private static final Set<String> WAITS = Set.of("on", "remote_apply", "remote_write");
+
+  /** insufficient_privilege. */
+  private static final String FORBIDDEN = "42501";
+
+  private static final String UNSET = "unset";
+
+  /**
+   * Observers' own sessions write nothing that counts. Whoever is still signing in has no role yet:
+   * only a superuser could end that session (PostgreSQL's signalfuncs.c, {@code
+   * pg_signal_backend}), and it reads the fence before its first command.
+   */
+  static final String CLIENTS =
+      """
+      backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
+        and not (usename = session_user and application_name = 'failover-dashboard')\
+      """;
+
+  /**
+   * Logical replication's, which are named by their kind since 17, and those of the extensions that
+   * {@link WaitForNobody#EVERY_SUBSCRIPTION} is about.
+   */
+  static final String APPLY_WORKERS =
+      """
+      (backend_type like 'logical replication%worker'
+        or backend_type ~ '^(pglogical|spock) (apply|sync) ')\
+      """;
+
+  /** Those of superusers are ended by superusers only. */
+  static final String MAY_BE_ENDED =
+      """
+      (current_setting('is_superuser')::bool
+        or not exists (select from pg_roles where oid = usesysid and rolsuper))\
+      """;
+
+  private static final String END_SESSIONS =
+      "select count(pg_terminate_backend(pid)) from pg_stat_activity where ((%s) or %s) and %s"
+          .formatted(CLIENTS, APPLY_WORKERS, MAY_BE_ENDED);
+
+  /**
+   * Whether this session has taken up the settings since its transaction began, which it does
+   * between two statements. A server does it before its sessions, from the same files (PostgreSQL's
+   * postmaster.c, {@code process_pm_reload_request}), and no time is noted where a mistake in them
+   * keeps every change from being made (guc.c, {@code ProcessConfigFileInternal}).
+   */
+  private static final String TAKEN_UP = "pg_conf_load_time() > now()";
+
+  /** Milliseconds: most servers take one or two, and all together are a second. */
+  private static final List<String> AWAIT_TAKEN_UP =
+      Stream.of(1, 1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512)
+          .map(pause -> "select pg_sleep(0.001 * %d) where not %s".formatted(pause, TAKEN_UP))
+          .toList();
+
+  private static final String WHY =
+      """
+      format('it takes up no changed setting, since it cannot read %s (%s): correct that, and reload',
+        {place}, concat_ws(' ', error, name))\
+      """
+          .replace("{place}", SettingsFiles.PLACE);
+
+  private static final String WHY_NOT_TAKEN_UP =
+      """
+      select coalesce((
+        select {why} from pg_file_settings where {mistake} order by seqno limit 1),
+        'it has not taken up its changed settings within a second')
+      """
+          .replace("{why}", WHY)
+          .replace("{mistake}", SettingsFiles.HOLDS_ALL_UP);
+
+  /** As {@code ALTER SYSTEM} wrote them: values from elsewhere come back once those are gone. */
+  private static final String SETTINGS =
+      """
+      select max(setting) filter (where ours and name = 'synchronous_standby_names'),
+             max(setting) filter (where ours and name = 'synchronous_commit'),
+             {commit}, max({why}) filter (where {unread})
+      from (select *, sourcefile like '%/postgresql.auto.conf' as ours from pg_file_settings
+            where name in ('synchronous_standby_names', 'synchronous_commit') or {unread}) files
+      """
+          .replace("{commit}", ServerSettings.COMMIT)
+          .replace("{why}", WHY)
+          .replace("{unread}", SettingsFiles.UNREAD);
+
+  private static final String UNREAD =
+      "select exists (select from pg_file_settings where %s)".formatted(SettingsFiles.UNREAD);
+
+  /** What the command that started the server keeps open, whatever {@code ALTER SYSTEM} says. */
+  private static final String STARTED_OPEN =
+      "select name from (%s) started where setting in ('off', 'local')"
+          .formatted(ServerSettings.OF_COMMAND_LINE);
+
+  /**
+   * Whose timeout would end the wait of {@code COMMIT PREPARED} with success: that waits within its
+   * statement (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
+   */
+  private static final String TIMEOUTS =
+      """
+      select format('ALTER %s SET statement_timeout = 0 /* was %s */',
+               case when setrole = 0 and setdatabase <> 0 then 'DATABASE ' || quote_ident(datname)
+                 else 'ROLE ' || coalesce(quote_ident(rolname), 'ALL')
+                   || coalesce(' IN DATABASE ' || quote_ident(datname), '') end,
+               own) as remedy
+      from pg_db_role_setting cross join unnest(setconfig) own
+        left join pg_roles on pg_roles.oid = setrole
+        left join pg_database on pg_database.oid = setdatabase
+      where exists (select from pg_prepared_xacts)
+        and own ~ '^statement_timeout=[^0]'\
+      """;
+
+  /** What has to be changed there so that the fence holds everybody. */
+  private static final String CHANGES =
+      """
+      select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
+      union all select null, 'ALTER ROLE ALL SET ' || name || ' = on' from (%s) started
+      union all select datname, remedy from (%s) subscriptions
+      union all select null, remedy from (%s) timeouts
+      """
+          .formatted(
+              ServerSettings.OF_OWNERS, STARTED_OPEN, WaitForNobody.EVERY_SUBSCRIPTION, TIMEOUTS);
+
+  /**
+   * @param database in which it has to be made; null for any
+   */
+  private record Change(@Nullable String database, String statement) {
+    String words() {
+      return database == null ? statement : statement + " in database " + database;
+    }
+  }
+
+  /** One more than the latest transaction that wrote and has ended. */
+  static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
+
+  /**
+   * Those that were committed since {@code {next}} was {@link #NEXT}. Whoever waits for standbys is
+   * none of them: it is in progress until it is answered, or ended (PostgreSQL's xact.c, {@code
+   * CommitTransaction}).
+   */
+  static final String COMMITTED =
+      """
+      select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
+      where pg_xact_status(id::text::xid8) = 'committed'\
+      """
+          .formatted(NEXT, NEXT);
+
+  /** Grows whenever autovacuum, which commits as well, has been at work; from version 16 on. */
+  private static final String AUTOVACUUM =
+      "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
+
+  /**
+   * Ends whoever writes on a fenced server or could, and tells who it was; then whether something
+   * is left there that the fence does not hold, and whether somebody was acknowledged since the
+   * last look: he cannot be told from others then, and all are ended. No row, and nothing done,
+   * where none is raised.
+   *
+   * <p>Whoever waits for standbys is ended also without a transaction of his own, as by {@code
+   * COMMIT PREPARED}: that waits within the statement, whose timeout would end it with success. The
+   * transaction is in progress until then, as it was at the last look.
+   *
+   * <p>A {@code NOTIFY} counts as acknowledged. It leaves the same record as a commit to unlogged
+   * tables (xact.c, {@code RecordTransactionCommit}), and is as lost: nobody listens there.
+   */
+  private static final String STIRRING =
+      """
+      with look as materialized (
+        select pg_current_snapshot()::text as seen, {autovacuum} as autovacuum, {sure} as sure,
+               exists (select from ({committed}
+                         union all select id::text::bigint from pg_snapshot_xip({seen}) id
+                         where pg_xact_status(id) = 'committed') ended
+                       where (id % 4294967296)::text <> all (string_to_array('{ours}', ' ')))
+                 and {autovacuum} is not distinct from {before}
+                 and not exists (select from pg_stat_activity
+                                 where backend_type = 'autovacuum worker') as acknowledged
+        where {fenced}),
+      writers as materialized (
+        select usename || ' (' || coalesce(nullif(application_name, ''), backend_type)
+            || ', process ' || pid || ')' as who,
+          coalesce(backend_xid::text, case when wait_event = 'SyncRep' then (
+            select string_agg(transaction::text, ' ') from pg_prepared_xacts) end) as id,
+          case when {may} then pg_terminate_backend(pid) else false end as ended
+        from pg_stat_activity, look
+        where {workers} or ({clients}) and (backend_xid is not null or wait_event = 'SyncRep'
+          or acknowledged and sure or exists (select from ({unheld}) unheld
+                     where setrole in (0, usesysid) and setdatabase in (0, datid))))
+      select (select left(string_agg(who || case when ended then ''
+                else ', which only a superuser may end' end, '; '), 500) from writers),
+             exists (select from ({own}) own where off) or exists ({started})
+               or exists ({subscriptions}) or exists ({timeouts}),
+             acknowledged, sure, seen, autovacuum,
+             (select coalesce(string_agg(id, ' ') filter (where ended), '') from writers)
+      from look
+      """
+          .replace("{committed}", COMMITTED)
+          .replace("{next}", "pg_snapshot_xmax({seen})::text::bigint")
+          .replace("{may}", MAY_BE_ENDED)
+          .replace("{workers}", APPLY_WORKERS)
+          .replace("{clients}", CLIENTS)
+          .replace("{unheld}", WaitForNobody.UNHELD)
+          .replace("{own}", ServerSettings.OF_OWNERS)
+          .replace("{started}", STARTED_OPEN)
+          .replace("{subscriptions}", WaitForNobody.EVERY_SUBSCRIPTION)
+          .replace("{timeouts}", TIMEOUTS)
+          .replace("{fenced}", ServerSettings.FENCED);
+
+  /** Enough for a commit to come to its wait, on a server that does little else. */
+  static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
+
+  private static final Duration LONGEST_WAIT = Duration.ofMillis(500);
+
+  private static final String COMMIT =
+      """
+      do $$ begin
+        perform set_config('synchronous_commit', '{level}', true),
+          set_config('client_min_messages', 'warning', true),
+          pg_logical_emit_message(true, 'failover-dashboard', 'waits');
+        commit;
+      end $$\
+      """;
+
+  /** query_canceled. */
+  private static final String CANCELLED = "57014";
+
+  /** What came of a commit that insists. */
+  enum Tried {
+    /** It was not acknowledged. */
+    HELD,
+    ACKNOWLEDGED,
+    /** It did not come so far. */
+    UNKNOWN
+  }
+
+  /**
+   * What the next look at a fenced server goes by.
+   *
+   * @param seen the transactions that had ended by then, as {@code pg_current_snapshot()} has them
+   * @param ours the transactions whose sessions were ended by it, which count as committed
+   * @param autovacuum how much that had done; null where the server does not tell
+   * @param suspected whether somebody seemed to have been acknowledged
+   */
+  record Look(String seen, String ours, @Nullable String autovacuum, boolean suspected) {}
+
+  /**
+   * What goes on on a fenced server.
+   *
+   * @param writers who was about to write there; null when nobody was
+   * @param unheld whether roles, databases or subscriptions there are not held by the fence
+   * @param acknowledged whether somebody has been since the last look
+   * @param look null where no fence is raised
+   */
+  record Stirring(
+      @Nullable String writers,
+      boolean unheld,
+      boolean acknowledged,
+      Tried tried,
+      @Nullable Look look) {
+
+    /** Whether somebody may have been, and it is too early to end all for it. */
+    boolean suspected() {
+      return !acknowledged && look != null && look.suspected();
+    }
+  }
+
+  /**
+   * What a server says of waiting for standbys.
+   *
+   * @param names {@code synchronous_standby_names} as stored by {@code ALTER SYSTEM}; null where it
+   *     is not
+   * @param commit {@code synchronous_commit} as stored by {@code ALTER SYSTEM}; null where it is
+   *     not
+   * @param level {@code synchronous_commit} of the server, whatever roles say
+   */
+  record Settings(@Nullable String names, @Nullable String commit, String level) {}
+
+  static final String READ_ONLY = "alter system set default_transaction_read_only = on";
+  static final String RELOAD = "select pg_reload_conf()";
+
+  private static final String IN_FORCE =
+      "select %s or current_setting('default_transaction_read_only')::bool"
+          .formatted(ServerSettings.FENCED);
+
+  private static final String AWAITED = "select current_setting('synchronous_standby_names')";
+
+  private final NodeSql sql;
+
+  public Fence(NodeSql sql) {
+    this.sql = sql;
+  }
+
+  /** Returns how many sessions were ended, once the fence is in force. Safe to repeat. */
+  int raise(Node node) throws ServerException {
+    sql.on(node, Fence::settings);
+    try {
+      return sql.on(
+          node,
+          connection -> {
+            write(connection, OptionalLong.empty());
+            return putInForce(connection, END_SESSIONS, READ_ONLY, RELOAD);
+          });
+    } catch (ServerException between) {
+      // One that answered a moment before may have a half of it, which has to be lifted.
+      throw new ServerException(false, between.reason(), between);
+    }
+  }
+
+  /**
+   * Returns the number that the last statement answers, once what was written counts.
+   *
+   * @param first which end with {@link #RELOAD}
+   */
+  private static int putInForce(Connection connection, String last, String... first)
+      throws SQLException {
+    List<String> statements = new ArrayList<>(List.of(first));
+    statements.addAll(AWAIT_TAKEN_UP);
+    statements.add("select (%s), %s".formatted(last, TAKEN_UP));
+    OptionalInt answer =
+        NodeSql.roundTrip(
+            connection,
+            row -> row.getBoolean(2) ? OptionalInt.of(row.getInt(1)) : OptionalInt.empty(),
+            statements.toArray(String[]::new));
+    if (answer.isEmpty()) {
+      throw new SQLException(text(connection, WHY_NOT_TAKEN_UP));
+    }
+    return answer.getAsInt();
+  }
+
+  /** Fails where nobody can know what {@code ALTER SYSTEM} wrote. */
+  static Settings settings(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(
+        connection,
+        row -> {
+          if (row.getString(4) != null) {
+            throw new SQLException(row.getString(4));
+          }
+          return new Settings(row.getString(1), row.getString(2), row.getString(3));
+        },
+        SETTINGS);
+  }
+
+  /**
+   * Writes what commits wait for. {@link #READ_ONLY} and {@link #RELOAD} come after it, so that all
+   * is put in force together.
+   *
+   * @param term of a switchover, which needs all of it; empty for a fence, which takes what it can
+   *     get
+   */
+  static boolean write(Connection connection, OptionalLong term) throws SQLException {
+    Settings before = settings(connection);
+    boolean waits = WAITS.contains(before.level());
+    String commit = before.commit() == null ? UNSET : before.commit();
+    // What is replaced is remembered before it is: the connection may end in between.
+    names(connection, before, waits ? null : commit, term);
+    if (!waits && !waits(connection, term.isEmpty())) {
+      names(connection, before, null, term);
+    }
+    return true;
+  }
+
+  private static void names(
+      Connection connection, Settings before, @Nullable String commit, OptionalLong term)
+      throws SQLException {
+    String names = WaitForNobody.insteadOf(before.names(), commit, term);
+    if (!names.equals(before.names())) {
+      put(connection, "synchronous_standby_names", names);
+    }
+  }
+
+  private static boolean waits(Connection connection, boolean lenient) throws SQLException {
+    try {
+      execute(connection, "alter system set synchronous_commit = on");
+      return true;
+    } catch (SQLException refused) {
+      if (lenient && FORBIDDEN.equals(refused.getSQLState())) {
+        return false;
+      }
+      throw refused;
+    }
+  }
+
+  private static int endSessions(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(connection, row -> row.getInt(1), END_SESSIONS);
+  }
+
+  /**
+   * Lets it take writes again. Safe to repeat. One that never came into force is only taken out of
+   * the file: where that has a mistake, no reload takes effect until somebody mends it. And none
+   * was written where the files cannot be read.
+   */
+  void lift(Node node) throws ServerException {
+    sql.on(
+        node,
+        connection -> {
+          if (text(connection, IN_FORCE).equals("t")) {
+            return open(connection) && putInForce(connection, "1", RELOAD) == 1;
+          }
+          return text(connection, UNREAD).equals("t") || open(connection);
+        });
+  }
+
+  /** Whatever fenced or quiesced it, in an earlier life too: it may take writes, once it can. */
+  private static boolean lower(Connection connection) throws SQLException {
+    String names = settings(connection).names();
+    if (names != null && WaitForNobody.isIn(names)) {
+      String commit = WaitForNobody.replacedCommit(names);
+      if (commit != null) {
+        put(connection, "synchronous_commit", commit.equals(UNSET) ? null : commit);
+      }
+      put(connection, "synchronous_standby_names", WaitForNobody.replaced(names));
+    }
+    execute(connection, "alter system reset default_transaction_read_only");
+    execute(connection, RELOAD);
+    return true;
+  }
+
+  /**
+   * Lowers the fence of one that is to take writes, and may be read-only by its own file: a fence
+   * writes over what said otherwise.
+   */
+  static boolean open(Connection connection) throws SQLException {
+    lower(connection);
+    String closed = "select %s and not %s";
+    if (text(connection, closed.formatted(ServerSettings.READ_ONLY, ServerSettings.SOMEBODY_WRITES))
+        .equals("t")) {
+      execute(connection, "alter system set default_transaction_read_only = off");
+      execute(connection, RELOAD);
+    }
+    return true;
+  }
+
+  /** Has commits wait for others than before, unless somebody else has changed that since. */
+  void await(Node node, String before, String names) throws ServerException {
+    sql.on(
+        node,
+        connection -> {
+          String now = text(connection, AWAITED);
+          if (!now.equals(before) && !now.equals(names)) {
+            throw new SQLException("its commits wait for " + now + " by now");
+          }
+          put(connection, "synchronous_standby_names", names);
+          return putInForce(connection, "1", RELOAD);
+        });
+  }
+
+  private static void put(Connection connection, String name, @Nullable String value)
+      throws SQLException {
+    execute(
+        connection,
+        value == null
+            ? "alter system reset " + name
+            : "alter system set " + name + " = " + literal(connection, value));
+  }
+
+  private static String literal(Connection connection, String text) throws SQLException {
+    return "'" + connection.unwrap(PGConnection.class).escapeLiteral(text) + "'";
+  }
+
+  /**
+   * Fences a server whose history is over, and that stands fenced already, also against those who
+   * turn both settings off: roles and databases lose what they say of them, and their statement
+   * timeouts while transactions are prepared, and subscriptions are disabled. That changes
+   * catalogs, which is undone with everything else that is only there once the server rejoins. What
+   * the program may not change is named.
+   *
+   * @param ended how many sessions were ended before
+   */
+  Retired complete(Node node, int ended) throws ServerException {
+    List<String> closed = new ArrayList<>();
+    List<String> open = new ArrayList<>();
+    for (Change change : sql.on(node, Fence::changes)) {
+      (changed(node, change) ? closed : open).add(change.words());
+    }
+    return new Retired(
+        closed.isEmpty() ? ended : ended + sql.on(node, Fence::endSessions),
+        List.copyOf(closed),
+        List.copyOf(open));
+  }
+
+  private static List<Change> changes(Connection connection) throws SQLException {
+    List<Change> changes = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(CHANGES)) {
+      while (row.next()) {
+        changes.add(new Change(row.getString(1), row.getString(2)));
+      }
+    }
+    return changes;
+  }
+
+  private boolean changed(Node node, Change change) {
+    NodeConnections.Work<Boolean> work = connection -> changed(connection, change.statement());
+    String database = change.database();
+    try {
+      return database == null ? sql.on(node, work) : sql.in(database, node, work);
+    } catch (ServerException notThere) {
+      return false;
+    }
+  }
+
+  /**
+   * A change of the catalog, by a session that the fence does not hold. Only where one is raised:
+   * whoever slept before this might find a primary there again.
+   */
+  private static boolean changed(Connection connection, String change) throws SQLException {
+    String names = settings(connection).names();
+    if (names == null || !WaitForNobody.isIn(names)) {
+      return false;
+    }
+    connection.setAutoCommit(false);
+    try {
+      execute(connection, "set transaction read write");
+      execute(connection, "set local synchronous_commit = local");
+      execute(connection, change);
+      connection.commit();
+      return true;
+    } catch (SQLException refused) {
+      connection.rollback();
+      return false;
+    } finally {
+      connection.setAutoCommit(true);
+    }
+  }
+
+  /**
+   * Ends what writes on a server that stands fenced.
+   *
+   * @param tries whether to try a write of our own; each is WAL, and the more there is, the sooner
+   *     what pg_rewind needs is recycled
+   * @param last the last look at it; null at the first
+   */
+  Stirring stirring(Node node, boolean tries, @Nullable Look last) throws ServerException {
+    return sql.on(node, connection -> stirring(connection, tries, last));
+  }
+
+  private static Stirring stirring(Connection connection, boolean tries, @Nullable Look last)
+      throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(since(last, tellsOfAutovacuum(connection)))) {
+      if (!row.next()) {
+        return new Stirring(null, false, false, Tried.UNKNOWN, null);
+      }
+      boolean suspected = row.getBoolean(3);
+      Tried tried = tries ? tried(connection) : Tried.UNKNOWN;
+      String seen = tries ? text(connection, "select pg_current_snapshot()") : row.getString(5);
+      return new Stirring(
+          row.getString(1),
+          row.getBoolean(2),
+          suspected && row.getBoolean(4),
+          tried,
+          new Look(seen, row.getString(7), row.getString(6), suspected));
+    }
+  }
+
+  private static boolean tellsOfAutovacuum(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseMajorVersion() >= 16;
+  }
+
+  /**
+   * Where the server does not tell of autovacuum, somebody has to be suspected twice in a row: a
+   * short run of it may have come and gone.
+   */
+  private static String since(@Nullable Look last, boolean autovacuum) {
+    return STIRRING
+        .replace(
+            "{seen}", last == null ? "pg_current_snapshot()" : "'" + last.seen() + "'::pg_snapshot")
+        .replace("{ours}", last == null ? "" : last.ours())
+        .replace("{before}", last == null ? "null" : String.valueOf(last.autovacuum()))
+        .replace("{sure}", Boolean.toString(autovacuum || last != null && last.suspected()))
+        .replace("{autovacuum}", autovacuum ? AUTOVACUUM : "null::numeric");
+  }
+
+  /** It waits as the server has everybody wait who does not say otherwise. */
+  private static Tried tried(Connection connection) throws SQLException {
+    String level = text(connection, "select " + ServerSettings.COMMIT);
+    Tried tried = Tried.UNKNOWN;
+    Duration wait = SHORTEST_WAIT;
+    while (tried == Tried.UNKNOWN && wait.compareTo(LONGEST_WAIT) < 0) {
+      tried = tryCommit(connection, level, wait);
+      wait = wait.multipliedBy(2);
+    }
+    return tried;
+  }
+
+  /** How long the next try takes at most: a busy server may not come to it sooner. */
+  static Duration longer(Duration wait) {
+    return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
+  }
+
+  /**
+   * Tries a commit as a client would that insists. One that waits for standbys is ended after so
+   * long: the server says so by a warning, and by nothing else (PostgreSQL's syncrep.c,
+   * SyncRepWaitForLSN).
+   *
+   * @param level its {@code synchronous_commit}
+   */
+  static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("set statement_timeout = " + atMost.toMillis());
+      Tried tried = tryCommit(statement, COMMIT.replace("{level}", level));
+      statement.execute("set statement_timeout = 0");
+      return tried;
+    }
+  }
+
+  private static Tried tryCommit(Statement statement, String commit) throws SQLException {
+    try {
+      statement.execute(commit);
+      return statement.getWarnings() == null ? Tried.ACKNOWLEDGED : Tried.HELD;
+    } catch (SQLException failure) {
+      if (CANCELLED.equals(failure.getSQLState())) {
+        return Tried.UNKNOWN;
+      }
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,380 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import org.failoverdashboard.core.api.Reading;
+import org.failoverdashboard.core.plan.RecoveryException;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.Sightings;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.Recovery;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.Time;
+
+/**
+ * Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for: promotes a standby
+ * and has it prove that it is the primary, and hands cuts to {@link Receivers}, fences to {@link
+ * Fence}.
+ */
+public final class JdbcServers implements Servers {
+  /** Asking more often would take from a small machine what the promotion itself needs. */
+  private static final Duration POLL = Duration.ofMillis(3);
+
+  /**
+   * As {@code ALTER SYSTEM} wrote it last. A session takes up a reload between two statements of
+   * its own choice, so what is in force in it may be older than the cut, or change under the
+   * questions.
+   */
+  private static final String UPSTREAM =
+      """
+      coalesce((select setting from pg_file_settings
+                where name = 'primary_conninfo' and sourcefile like '%/postgresql.auto.conf'
+                order by seqno desc limit 1), current_setting('primary_conninfo'))\
+      """;
+
+  /** Nothing, where it has an upstream again. */
+  private static final String PROMOTE =
+      "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM + " = ''";
+
+  /** Waits for whoever synchronises logical slots. */
+  private static final String AWAITS_SLOT_SYNC = "/ReplicationSlotsyncShutdown";
+
+  /**
+   * A promotion waits for whoever synchronises logical slots, and before 17.10 and 18.4 he for the
+   * old primary's answer, for as long as TCP does (PostgreSQL's slotsync.c, {@code
+   * ShutDownSlotSync}). His process is a superuser's (signalfuncs.c, {@code pg_signal_backend});
+   * whoever called {@code pg_sync_replication_slots} has his own.
+   */
+  private static final String END_SLOT_SYNC =
+      """
+      if i % 5 = 0 then
+          if {startup} like '%{awaits}' then
+            perform pg_terminate_backend(pid) from pg_stat_activity
+            where backend_type = 'slotsync worker' and current_setting('is_superuser')::bool
+              or backend_type = 'client backend' and wait_event = 'LibpqwalreceiverReceive'
+                and {may};
+          end if;
+        end if;
+      """
+          .replace("{startup}", Recovery.STARTUP)
+          .replace("{awaits}", AWAITS_SLOT_SYNC)
+          .replace("{may}", Fence.MAY_BE_ENDED);
+
+  /**
+   * Replay waits for sessions that still need what it would remove, for ever if {@code
+   * max_standby_streaming_delay} says so, and a promotion waits for replay (PostgreSQL manual,
+   * 26.4.2), as does a standby's turn towards another primary. Whoever is in a transaction may be
+   * the one, and whoever does not tell (27.2.3, {@code disabled}). Ours ends as well: it is in one
+   * itself.
+   */
+  static final String END_CONFLICT =
+      """
+      if i % 10 = 0 then
+          if {startup} ~ '{conflict}' then
+            begin
+              perform pg_terminate_backend(pid) from pg_stat_activity
+              where backend_type = 'client backend' and usesysid is not null
+                and (xact_start is not null or state = 'disabled')
+                and application_name <> 'failover-dashboard'
+                and (current_setting('is_superuser')::bool
+                  or not exists (select from pg_roles where oid = usesysid and rolsuper));
+            exception when insufficient_privilege then null;
+            end;
+            enough := clock_timestamp();
+          end if;
+        end if\
+      """
+          .replace("{startup}", Recovery.STARTUP)
+          .replace("{conflict}", Recovery.CONFLICT);
+
+  private static final String AWAIT_END =
+      NodeSql.waitUntil("not pg_is_in_recovery()", END_SLOT_SYNC + END_CONFLICT);
+
+  private static final String PROMOTED =
+      """
+      select case when pg_is_in_recovery() then null else pg_current_wal_lsn()::text end,
+             case when pg_is_in_recovery() then null
+               else ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::int end,
+             pg_is_in_recovery() and %s <> ''
+      """
+          .formatted(UPSTREAM);
+
+  private static final String RECOVERY =
+      """
+      select pg_last_wal_receive_lsn()::text, pg_last_wal_replay_lsn()::text, %s,
+             current_setting('recovery_min_apply_delay')
+      """
+          .formatted(Recovery.STARTUP);
+
+  /** A reload reaches a session within milliseconds. */
+  private static final Duration RELOAD = Duration.ofSeconds(2);
+
+  private static final String MESSAGE =
+      "select pg_logical_emit_message(true, 'failover-dashboard', 'takes writes')";
+
+  private final NodeSql sql;
+  private final Receivers receivers;
+  private final Fence fence;
+  private final Senders senders;
+  private final Quiescence quiescence;
+  private final Function<Node, Lsn> heldBefore;
+  private final Time time;
+
+  public JdbcServers(NodeConnections connections, Sightings sightings, Senders senders, Time time) {
+    this(connections, sightings::gone, sightings::timeline, sightings::heldBefore, senders, time);
+  }
+
+  /** Where nothing was seen that a standby must still hold. */
+  JdbcServers(
+      NodeConnections connections,
+      Predicate<Node> gone,
+      ToIntFunction<Node> timelineSeen,
+      Time time) {
+    this(
+        connections,
+        gone,
+        timelineSeen,
+        node -> Lsn.ZERO,
+        new Senders(connections, Thread.ofVirtual().factory()),
+        time);
+  }
+
+  /**
+   * @param gone whether there is proof by now that nobody can use a node
+   * @param timelineSeen the highest timeline a node was ever seen on
+   * @param heldBefore the least that a standby must hold, by all that was seen of it
+   */
+  private JdbcServers(
+      NodeConnections connections,
+      Predicate<Node> gone,
+      ToIntFunction<Node> timelineSeen,
+      Function<Node, Lsn> heldBefore,
+      Senders senders,
+      Time time) {
+    this.sql = new NodeSql(connections, gone);
+    this.receivers = new Receivers(sql, timelineSeen, time);
+    this.time = time;
+    this.fence = new Fence(sql);
+    this.senders = senders;
+    this.quiescence = new Quiescence(sql, new VirtualTogether(Thread.ofVirtual().factory()), time);
+    this.heldBefore = heldBefore;
+  }
+
+  /** What they saw of a standby when they cut it spares its promotion a round trip. */
+  Receivers receivers() {
+    return receivers;
+  }
+
+  @Override
+  public Upstream upstream(Node standby) throws ServerException {
+    return receivers.upstream(standby);
+  }
+
+  @Override
+  public Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException {
+    Together.Pending<String> insisting = quiescence.lookBesideCutOf(standby);
+    Reading reading = receivers.cut(standby, patience).ofOneThatHeld(heldBefore.apply(standby));
+    Quiescence.refuseInsisting(insisting.await());
+    return reading;
+  }
+
+  @Override
+  public Reading settled(Reading cut, Duration patience)
+      throws ServerException, InterruptedException {
+    Node standby = cut.node();
+    return receivers.settled(standby, patience).ofOneThatHeld(heldBefore.apply(standby));
+  }
+
+  /**
+   * One round trip, when the promotion is as quick as it is. After the first nothing is changed any
+   * more: whoever was paused meanwhile may be wrong about who leads.
+   */
+  @Override
+  public Promoted promote(Node standby, Duration patience)
+      throws ServerException, InterruptedException {
+    if (!receivers.takeSeenWritable(standby)) {
+      // It was fenced or quiesced in an earlier life.
+      sql.on(standby, Fence::open);
+    }
+    Answer answer = sql.on(standby, connection -> promoted(connection, List.of(PROMOTE)));
+    long deadline = time.nanoTime() + patience.toNanos();
+    while (answer.timeline() == 0 && !answer.refused() && time.nanoTime() - deadline < 0) {
+      time.sleep(POLL);
+      answer = sql.on(standby, connection -> promoted(connection, List.of()));
+    }
+    if (answer.refused()) {
+      throw new ServerException(false, standby.name() + " has an upstream again: not promoted");
+    }
+    if (answer.timeline() == 0) {
+      throw new RecoveryException(
+          "%s is in recovery %d ms after it was told to leave it: %s"
+              .formatted(
+                  standby.name(),
+                  patience.toMillis(),
+                  sql.on(standby, JdbcServers::whatItWaitsFor)));
+    }
+    return new Promoted(answer.timeline(), answer.position());
+  }
+
+  /** Timeline 0 while it is still in recovery. */
+  private record Answer(int timeline, Lsn position, boolean refused) {}
+
+  private static Answer promoted(Connection connection, List<String> first) throws SQLException {
+    return NodeSql.roundTripWaiting(
+        connection,
+        row -> new Answer(row.getInt(2), lsn(row.getString(1)), row.getBoolean(3)),
+        first,
+        AWAIT_END,
+        PROMOTED);
+  }
+
+  private static String whatItWaitsFor(Connection connection) throws SQLException {
+    return NodeSql.roundTrip(
+        connection,
+        row -> {
+          if (String.valueOf(row.getString(3)).endsWith(AWAITS_SLOT_SYNC)) {
+            return "its slot sync worker waits for the old primary; end it there as a superuser: "
+                + "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"
+                + " WHERE backend_type = 'slotsync worker'";
+          }
+          Lsn received = lsn(row.getString(1));
+          Lsn replayed = lsn(row.getString(2));
+          String waits =
+              Recovery.of(received, replayed, row.getString(3), row.getString(4)).heldUpBy();
+          long left = received.bytesAheadOf(replayed);
+          return waits == null ? "it has %d bytes of WAL to replay".formatted(left) : waits;
+        },
+        RECOVERY);
+  }
+
+  /**
+   * A wait for synchronous standbys that was cancelled is acknowledged with a warning: that is no
+   * proof (PostgreSQL manual, 26.2.8.4).
+   */
+  @Override
+  public Proof prove(Node primary, boolean standbys, Duration patience) throws ServerException {
+    return sql.on(
+        primary, patience, connection -> standbys ? commit(connection) : write(connection));
+  }
+
+  private static Proof commit(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(MESSAGE);
+      if (statement.getWarnings() != null) {
+        throw statement.getWarnings();
+      }
+    }
+    return Proof.ACKNOWLEDGED;
+  }
+
+  /** Waits for its own disk only (PostgreSQL manual, 19.5.1, {@code synchronous_commit}). */
+  private static Proof write(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+    try {
+      execute(connection, "set local synchronous_commit = local");
+      execute(connection, MESSAGE);
+      connection.commit();
+    } finally {
+      connection.setAutoCommit(true);
+    }
+    boolean waits = !text(connection, "show synchronous_standby_names").isEmpty();
+    return waits ? Proof.LOCAL : Proof.ACKNOWLEDGED;
+  }
+
+  @Override
+  public void follow(Node standby, String upstream, Node primary, int after, Duration patience)
+      throws ServerException, InterruptedException {
+    receivers.follow(standby, upstream, primary, after, patience);
+  }
+
+  @Override
+  public int fence(Node node) throws ServerException {
+    return fence.raise(node);
+  }
+
+  @Override
+  public Retired retire(Node node) throws ServerException {
+    int ended = fence.raise(node);
+    senders.take(node);
+    return fence.complete(node, ended);
+  }
+
+  @Override
+  public boolean fenceInRecovery(Node standby) throws ServerException, InterruptedException {
+    receivers.takeSeenWritable(standby);
+    fence.raise(standby);
+    return recoversWithSettingsInForce(standby);
+  }
+
+  /**
+   * Whether it is in recovery, asked when everything that was set before is in force: a server
+   * reads its settings anew before it has its sessions do the same (PostgreSQL's postmaster.c,
+   * {@code process_pm_reload_request}), and a session tells when it did.
+   */
+  private boolean recoversWithSettingsInForce(Node standby)
+      throws ServerException, InterruptedException {
+    String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));
+    sql.on(standby, connection -> text(connection, "select pg_reload_conf()"));
+    String inForce = "select pg_conf_load_time() > '" + asked + "'";
+    long deadline = time.nanoTime() + RELOAD.toNanos();
+    while (time.nanoTime() - deadline < 0) {
+      if (sql.on(standby, connection -> text(connection, inForce)).equals("t")) {
+        return sql.on(standby, connection -> text(connection, "select pg_is_in_recovery()"))
+            .equals("t");
+      }
+      time.sleep(POLL);
+    }
+    throw new ServerException(false, standby.name() + " has not read its settings anew");
+  }
+
+  @Override
+  public void unfence(Node node) throws ServerException {
+    fence.lift(node);
+  }
+
+  @Override
+  public Lsn quiesce(Node primary, long term, Duration patience)
+      throws ServerException, InterruptedException {
+    return quiescence.quiesce(primary, term, patience);
+  }
+
+  @Override
+  public int endSenders(Node primary, Collection<String> names) throws ServerException {
+    return receivers.endSenders(primary, names);
+  }
+
+  @Override
+  public Lsn catchUp(Node standby, Lsn position, Duration patience)
+      throws ServerException, InterruptedException {
+    return quiescence.catchUp(standby, position, patience);
+  }
+
+  @Override
+  public void release(Node primary, long term) throws ServerException {
+    quiescence.release(primary, term);
+  }
+
+  @Override
+  public void await(Node primary, String before, String names) throws ServerException {
+    fence.await(primary, before, names);
+  }
+
+  @Override
+  public void restore(Node standby, String upstream) throws ServerException {
+    receivers.restore(standby, upstream);
+  }
+}

@@ -1,0 +1,369 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.PatroniCluster.Member;
+import org.failoverdashboard.core.supervise.orders.Patroni;
+import org.failoverdashboard.regions.api.Authorities;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.NoServers;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.PatroniApi;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Patroni by its REST API (its documentation, "Patroni REST API"): any of its members answers for
+ * the whole cluster. Asked are the declared nodes of the cluster and nobody else: no redirect is
+ * followed, and no proxy asked.
+ */
+public final class PatroniRest implements Patroni {
+  private static final Duration CONNECT = Duration.ofSeconds(2);
+  private static final Duration QUESTION = Duration.ofSeconds(5);
+
+  /**
+   * It answers an order when that is through, or after twice its {@code loop_wait}, 20 s at least
+   * ({@code poll_failover_result} in its {@code patroni/api.py}).
+   */
+  private static final Duration ORDER = Duration.ofSeconds(90);
+
+  private static final String CLUSTER = "/cluster";
+  private static final String CONFIG = "/config";
+
+  private static final int OK = 200;
+  private static final int UNAUTHORIZED = 401;
+
+  /** From here on it may have begun. */
+  private static final int BROKEN = 500;
+
+  private static final int LONGEST_ANSWER = 1_000_000;
+  private static final int LONGEST_WORDS = 300;
+
+  private final Inventory inventory;
+  private final ObjectMapper json = new ObjectMapper();
+  private @Nullable HttpClient client;
+
+  private sealed interface Heard {}
+
+  /** What one of them answered. */
+  private record Answered(int status, String body) implements Heard {}
+
+  /**
+   * Nobody answered.
+   *
+   * @param sent whether it may have been heard all the same
+   */
+  private record Unheard(boolean sent, String why) implements Heard {}
+
+  public PatroniRest(Inventory inventory) {
+    this.inventory = inventory;
+  }
+
+  @Override
+  public boolean decides(ClusterId cluster) {
+    try {
+      return inventory.patroni(cluster).isPresent();
+    } catch (MissingSecretException declaredAllTheSame) {
+      return true;
+    }
+  }
+
+  /** {@code GET /cluster}. */
+  @Override
+  public PatroniCluster look(Cluster cluster) throws InterruptedException {
+    return switch (ask(cluster, primaryFirst(cluster), "GET", CLUSTER, null, QUESTION)) {
+      case Unheard(boolean _, String why) -> PatroniCluster.silent(why);
+      case Answered(int status, String body) when status == OK -> read(body);
+      case Answered answered -> PatroniCluster.silent(words(answered));
+    };
+  }
+
+  private PatroniCluster read(String body) {
+    try {
+      JsonNode said = json.readTree(body);
+      List<Member> members = new ArrayList<>();
+      said.path("members").forEach(member -> members.add(member(member)));
+      return members.isEmpty()
+          ? PatroniCluster.silent("it names no members: " + shortened(body))
+          : new PatroniCluster(said.path("pause").asBoolean(), members, null);
+    } catch (JsonProcessingException other) {
+      return PatroniCluster.silent("what answers there is no Patroni: " + shortened(body));
+    }
+  }
+
+  private static Member member(JsonNode said) {
+    String host = said.path("host").asText();
+    int port = said.path("port").asInt();
+    return new Member(
+        said.path("name").asText(),
+        said.path("role").asText(),
+        said.path("state").asText(),
+        host.isEmpty() || port < 1 ? null : new HostPort(host, port),
+        said.path("pending_restart").asBoolean(),
+        isBarred(said.path("tags")));
+  }
+
+  /** Its documentation, "Patroni configuration", tags: the one says the same as the other. */
+  private static boolean isBarred(JsonNode tags) {
+    return tags.hasNonNull("nofailover")
+        ? tags.path("nofailover").asBoolean()
+        : tags.path("failover_priority").asInt(1) <= 0;
+  }
+
+  /**
+   * {@code POST /switchover}, and {@code POST /failover}, which wants a candidate alone. By that
+   * one whoever leads when it is read steps down: it is not for the host of a primary that is lost,
+   * which may read it when it is back.
+   */
+  @Override
+  public Answer order(Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target)
+      throws InterruptedException {
+    Map<String, @Nullable Object> body = new LinkedHashMap<>();
+    boolean planned = wanted == Outcome.SWITCH_OVER;
+    if (planned) {
+      known.leader().ifPresent(leader -> body.put("leader", leader.name()));
+    }
+    Optional.ofNullable(target)
+        .flatMap(known::member)
+        .ifPresent(candidate -> body.put("candidate", candidate.name()));
+    return answer(
+        planned
+            ? ask(cluster, primaryFirst(cluster), "POST", "/switchover", body, ORDER)
+            : ask(cluster, standbys(cluster, target), "POST", "/failover", body, ORDER));
+  }
+
+  /** {@code PATCH /config}: as {@code patronictl pause} does it, and with null {@code resume}. */
+  public Answer pause(Cluster cluster, boolean paused) throws InterruptedException {
+    Map<String, @Nullable Object> body = new HashMap<>();
+    body.put("pause", paused ? Boolean.TRUE : null);
+    return change(cluster, null, body);
+  }
+
+  /** {@code GET /config}. */
+  @Override
+  public Map<String, Object> config(Cluster cluster) throws InterruptedException {
+    if (ask(cluster, primaryFirst(cluster), "GET", CONFIG, null, QUESTION)
+            instanceof Answered(int status, String body)
+        && status == OK) {
+      try {
+        return json.readValue(body, new TypeReference<Map<String, Object>>() {});
+      } catch (JsonProcessingException other) {
+        return Map.of();
+      }
+    }
+    return Map.of();
+  }
+
+  /** {@code PATCH /config}. */
+  @Override
+  public Answer change(Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
+      throws InterruptedException {
+    List<Node> nodes =
+        primaryFirst(cluster).stream()
+            .sorted(Comparator.comparing(node -> !node.equals(first)))
+            .toList();
+    return answer(ask(cluster, nodes, "PATCH", CONFIG, config, QUESTION));
+  }
+
+  private static Answer answer(Heard heard) {
+    return switch (heard) {
+      case Answered answered -> {
+        boolean done = answered.status() == OK;
+        yield new Answer(done, done || answered.status() >= BROKEN, words(answered));
+      }
+      case Unheard(boolean sent, String why) -> new Answer(false, sent, why);
+    };
+  }
+
+  /**
+   * Asks one after the other until somebody hears it. An order is never sent twice, and only to
+   * whoever has just answered a question: a host that stands still would read it later.
+   */
+  private Heard ask(
+      Cluster cluster,
+      List<Node> nodes,
+      String method,
+      String path,
+      @Nullable Map<String, @Nullable Object> body,
+      Duration patience)
+      throws InterruptedException {
+    Optional<PatroniApi> api;
+    try {
+      api = inventory.patroni(cluster.id());
+    } catch (MissingSecretException unreadable) {
+      return new Unheard(false, "its password: " + unreadable.getMessage());
+    }
+    if (api.isEmpty()) {
+      return new Unheard(false, "the cluster has no field patroni any more");
+    }
+    List<String> silent = new ArrayList<>();
+    for (Node node : nodes) {
+      if (body != null && !api.get().trusts(node)) {
+        silent.add(node.name() + ": the password was given before it was declared, give it anew");
+        continue;
+      }
+      if (body != null
+          && ask(api.get(), node, "GET", CLUSTER, null, QUESTION)
+              instanceof Unheard(boolean _, String still)) {
+        silent.add(node.name() + ": " + still);
+        continue;
+      }
+      Heard heard = ask(api.get(), node, method, path, body, patience);
+      if (!(heard instanceof Unheard(boolean sent, String why))) {
+        return heard;
+      }
+      silent.add(node.name() + ": " + why);
+      if (sent && body != null) {
+        return new Unheard(true, String.join("; ", silent));
+      }
+    }
+    return new Unheard(false, String.join("; ", silent));
+  }
+
+  private static List<Node> primaryFirst(Cluster cluster) {
+    return cluster.nodes().stream()
+        .sorted(Comparator.comparing(node -> !node.id().equals(cluster.primary())))
+        .toList();
+  }
+
+  private static List<Node> standbys(Cluster cluster, @Nullable Node first) {
+    return cluster.nodes().stream()
+        .filter(node -> !node.id().equals(cluster.primary()))
+        .sorted(Comparator.comparing(node -> !node.equals(first)))
+        .toList();
+  }
+
+  private Heard ask(
+      PatroniApi api,
+      Node node,
+      String method,
+      String path,
+      @Nullable Map<String, @Nullable Object> body,
+      Duration patience)
+      throws InterruptedException {
+    Optional<String> refused = NoServers.refusal(node.address().host());
+    if (refused.isPresent()) {
+      return new Unheard(false, refused.get());
+    }
+    try {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(api.of(node, path))
+              .timeout(patience)
+              .method(
+                  method,
+                  body == null
+                      ? BodyPublishers.noBody()
+                      : BodyPublishers.ofString(json.writeValueAsString(body)));
+      if (body != null) {
+        request.header("Content-Type", "application/json");
+        authorization(api).ifPresent(it -> request.header("Authorization", it));
+      }
+      HttpResponse<String> answer =
+          client()
+              .send(
+                  request.build(),
+                  BodyHandlers.limiting(
+                      BodyHandlers.ofString(StandardCharsets.UTF_8), LONGEST_ANSWER));
+      return new Answered(answer.statusCode(), answer.body());
+    } catch (IllegalArgumentException unfit) {
+      return new Unheard(
+          false, "no request can be made to " + node.address().host() + ": " + unfit.getMessage());
+    } catch (HttpConnectTimeoutException | ConnectException nobody) {
+      return new Unheard(false, "nobody answers at " + api.of(node, ""));
+    } catch (SSLException untrusted) {
+      return new Unheard(
+          false,
+          "its certificate is not trusted, or it speaks no TLS (FAILOVER_NODES_CA_FILE names who"
+              + " signs): "
+              + untrusted.getMessage());
+    } catch (HttpTimeoutException slow) {
+      return new Unheard(true, "no answer within " + patience.toSeconds() + " s");
+    } catch (IOException broken) {
+      return new Unheard(true, "the connection failed: " + broken.getMessage());
+    }
+  }
+
+  /** Only what changes something needs it ("restapi" in its documentation's YAML settings). */
+  private static Optional<String> authorization(PatroniApi api) {
+    if (api.user() == null) {
+      return Optional.empty();
+    }
+    String both = api.user() + ":" + (api.password() == null ? "" : api.password());
+    return Optional.of(
+        "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Made when it is first needed: most installations know no Patroni. */
+  private synchronized HttpClient client() throws IOException {
+    HttpClient known = client;
+    if (known == null) {
+      known =
+          HttpClient.newBuilder()
+              .version(HttpClient.Version.HTTP_1_1)
+              .connectTimeout(CONNECT)
+              .followRedirects(HttpClient.Redirect.NEVER)
+              .proxy(HttpClient.Builder.NO_PROXY)
+              .sslContext(trusting())
+              .build();
+      client = known;
+    }
+    return known;
+  }
+
+  /** Certificates are always checked: what is sent there is a password in plain text. */
+  private SSLContext trusting() throws IOException {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, Authorities.of(inventory.tls().authorities()).getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException unusable) {
+      throw new IOException("the authorities in FAILOVER_NODES_CA_FILE are unusable", unusable);
+    }
+  }
+
+  /** Its own, which it sends as bare text; what its HTTP server says by itself is a page. */
+  private static String words(Answered answered) {
+    String said = answered.body().strip();
+    String words =
+        said.isEmpty() || said.startsWith("<") || said.startsWith("{")
+            ? "it answered " + answered.status()
+            : shortened(said);
+    return answered.status() == UNAUTHORIZED
+        ? words + "; it wants user and password: https://user:password@{host}:8008"
+        : words;
+  }
+
+  private static String shortened(String text) {
+    String line = text.replaceAll("\\s+", " ").strip();
+    return line.length() > LONGEST_WORDS ? line.substring(0, LONGEST_WORDS) + "…" : line;
+  }
+}

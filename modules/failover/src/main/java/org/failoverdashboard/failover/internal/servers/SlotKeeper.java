@@ -1,0 +1,223 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.fleet.Leadership;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.failover.domain.SlotRules;
+import org.failoverdashboard.failover.domain.SlotServer;
+import org.failoverdashboard.failover.domain.SlotTask;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+
+/**
+ * Keeps the replication slots of every cluster as {@link SlotRules} want them, while its primary
+ * takes writes and nobody has paused it: also while commits wait for a standby, which may lack
+ * nothing but its slot. A failover makes the slots it needs itself.
+ *
+ * <p>Notes on the same round what each standby streams from: whoever was cut does not know it any
+ * more.
+ */
+public final class SlotKeeper {
+  private static final Logger LOG = System.getLogger(SlotKeeper.class.getName());
+
+  /** Something that each node said of itself when it answered last. */
+  public interface Notes {
+    Map<NodeId, String> read() throws SQLException;
+
+    void note(NodeId node, String said) throws SQLException;
+  }
+
+  /** A slot on a server, as what was said of it last. */
+  private record Warned(NodeId on, String slot) {}
+
+  private final SlotAccess slots;
+  private final Notes names;
+  private final Notes upstreams;
+  private final Watching watching;
+  private final Leadership leadership;
+  private final Together together;
+  private final Preflight preflight;
+  private final Journal journal;
+  private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param names by which slot each node streams
+   * @param upstreams from whom, and how
+   */
+  public SlotKeeper(
+      SlotAccess slots,
+      Notes names,
+      Notes upstreams,
+      Watching watching,
+      Leadership leadership,
+      Together together,
+      Preflight preflight,
+      Journal journal) {
+    this.slots = slots;
+    this.names = names;
+    this.upstreams = upstreams;
+    this.watching = watching;
+    this.leadership = leadership;
+    this.together = together;
+    this.preflight = preflight;
+    this.journal = journal;
+  }
+
+  /** Done every half minute or so; returns when every server was seen to that answers. */
+  public void tend() throws SQLException {
+    // Each observer remembers it, should the control database be lost with the one that leads.
+    Map<NodeId, String> feeding = upstreams.read();
+    if (!leadership.leading()) {
+      return;
+    }
+    Map<NodeId, String> known = names.read();
+    try {
+      for (ClusterObserved seen : watching.all()) {
+        if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
+          tend(seen.observations().cluster(), known, feeding);
+        }
+      }
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean mayBeTouched(Cluster cluster) {
+    return !cluster.paused() && !preflight.lately(cluster.id()).watchedOnly();
+  }
+
+  private static boolean takesWrites(ClusterObserved seen) {
+    return switch (seen.diagnosis().kind()) {
+      case HEALTHY, DEGRADED, COMMITS_STALLED -> true;
+      // WAL that a slot keeps too long may be what fills the disk, or fills the next one.
+      case WRITES_STALLED -> seen.observations().lackRoom();
+      case PRIMARY_SUSPECTED,
+          PRIMARY_UNREACHABLE,
+          PRIMARY_REJECTING,
+          PRIMARY_DEAD,
+          NO_PRIMARY,
+          FOLLOWING,
+          TWO_PRIMARIES,
+          UNKNOWN ->
+          false;
+    };
+  }
+
+  private void tend(Cluster cluster, Map<NodeId, String> known, Map<NodeId, String> feeding)
+      throws SQLException, InterruptedException {
+    List<Node> answering =
+        watching.cluster(cluster.id()).stream()
+            .flatMap(seen -> seen.observations().nodes().stream())
+            .filter(node -> node.current().isPresent())
+            .map(node -> node.node())
+            .toList();
+    Collection<SlotServer> servers = together.begin(answering, slots::read).await().values();
+    noted(servers, SlotServer::upstream, feeding, upstreams);
+    Map<NodeId, String> all = noted(servers, SlotServer::ownSlot, known, names);
+    List<SlotTask> tasks = SlotRules.tasks(cluster, List.copyOf(servers), all);
+    forgetSettled(servers, tasks);
+    for (SlotTask task : tasks) {
+      carryOut(cluster, task);
+    }
+  }
+
+  /** Compared with what is stored each time: the control database may have gone back. */
+  private static Map<NodeId, String> noted(
+      Collection<SlotServer> servers,
+      Function<SlotServer, String> said,
+      Map<NodeId, String> known,
+      Notes notes)
+      throws SQLException {
+    Map<NodeId, String> all = new HashMap<>(known);
+    for (SlotServer server : servers) {
+      NodeId node = server.node().id();
+      String now = said.apply(server);
+      if (!now.isEmpty() && !now.equals(known.get(node))) {
+        notes.note(node, now);
+        all.put(node, now);
+      }
+    }
+    return all;
+  }
+
+  /** What was warned of and has ended is told again when it comes back. */
+  private void forgetSettled(Collection<SlotServer> servers, List<SlotTask> tasks) {
+    List<NodeId> asked = servers.stream().map(server -> server.node().id()).toList();
+    List<Warned> still = new ArrayList<>();
+    for (SlotTask task : tasks) {
+      if (task instanceof SlotTask.Warn) {
+        still.add(new Warned(task.on().id(), task.slot()));
+      }
+    }
+    warned.removeIf(before -> asked.contains(before.on()) && !still.contains(before));
+  }
+
+  /** Whoever lost the lead meanwhile leaves the rest to the one that leads. */
+  private void carryOut(Cluster cluster, SlotTask task) {
+    if (!leadership.leading()) {
+      return;
+    }
+    try {
+      if (slots.carryOut(task)) {
+        tell(cluster, task);
+      }
+    } catch (ServerException later) {
+      LOG.log(Level.WARNING, "slot {0} of {1}: {2}", task.slot(), task.on().name(), later.reason());
+    }
+  }
+
+  private void tell(Cluster cluster, SlotTask task) {
+    switch (task) {
+      case SlotTask.Create create -> {
+        String reason =
+            "%s now keeps WAL for %s, should that one have to stream from it"
+                .formatted(create.on().name(), create.reader().name());
+        write(cluster, "node.slot_created", task, reason);
+      }
+      case SlotTask.Renew renew ->
+          write(cluster, "node.slot_created", task, "made anew, since " + renew.reason());
+      case SlotTask.Drop drop -> write(cluster, "node.slot_dropped", task, drop.reason());
+      case SlotTask.Warn warn -> {
+        if (warned.add(new Warned(warn.on().id(), warn.slot()))) {
+          write(cluster, "node.slot_keeps_much", task, warn.reason());
+        }
+      }
+      case SlotTask.Advance _ -> {}
+    }
+  }
+
+  private void write(Cluster cluster, String type, SlotTask task, String reason) {
+    journal.write(
+        cluster.name(),
+        type,
+        Actor.observer(watching.observer()),
+        null,
+        "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
+        Map.of("node", task.on().name(), "slot", task.slot()));
+  }
+
+  /** The replication slots of servers. */
+  interface SlotAccess {
+    SlotServer read(Node node) throws ServerException;
+
+    /** Returns whether there was something to do. */
+    boolean carryOut(SlotTask task) throws ServerException;
+  }
+}

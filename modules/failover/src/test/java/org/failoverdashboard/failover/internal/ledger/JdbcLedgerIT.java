@@ -1,0 +1,578 @@
+package org.failoverdashboard.failover.internal.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.core.api.CommitWait;
+import org.failoverdashboard.core.api.Electorate;
+import org.failoverdashboard.core.api.Order;
+import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.Progress;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
+import org.failoverdashboard.core.supervise.rejoin.Leftover;
+import org.failoverdashboard.failover.internal.observers.Candidacy;
+import org.failoverdashboard.failover.internal.observers.Lease;
+import org.failoverdashboard.failover.internal.observers.Votes;
+import org.failoverdashboard.failover.internal.readiness.Titles;
+import org.failoverdashboard.lab.fixture.Eventually;
+import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Sealing;
+import org.junit.jupiter.api.Test;
+
+/** On a real control database: what makes a failover happen once. */
+final class JdbcLedgerIT extends TwoObservers {
+  private static final String ROOM_TAKEN =
+      """
+      select sum(pg_table_size(oid) + pg_indexes_size(oid)) from pg_class
+      where relname in ('cluster', 'failover', 'failover_step', 'open_incident', 'stray_fence',
+                        'vote', 'lost_standby')
+      """;
+
+  @Test
+  void oneObserverLeadsUntilItLetsGo() throws SQLException {
+    second.renew();
+    assertThat(first.leading()).isTrue();
+    assertThat(second.leading()).isFalse();
+
+    long token = first.token();
+    first.release();
+    second.renew();
+
+    assertThat(second.leading()).isTrue();
+    assertThat(second.token()).isGreaterThan(token);
+  }
+
+  /** Its holder is gone, and the database's clock was set back since. */
+  @Test
+  void aLeaseThatWouldLastForHoursIsTaken() throws SQLException {
+    control.execute("update lease set expires_at = expires_at + interval '1 hour'");
+
+    second.renew();
+
+    assertThat(second.leading()).isTrue();
+  }
+
+  /** As with another secret key than the one that the passwords were stored with. */
+  @Test
+  void anObserverThatCanSignInToNoServerLeavesItToOthersToLead() throws SQLException {
+    AtomicBoolean opens = new AtomicBoolean();
+    AtomicBoolean sees = new AtomicBoolean();
+    Candidacy candidacy = new Candidacy(first, new Keyed(electorate().cluster(), opens), sees::get);
+
+    candidacy.renew();
+    second.renew();
+    assertThat(first.leading()).isFalse();
+    assertThat(second.leading()).isTrue();
+
+    second.release();
+    opens.set(true);
+    candidacy.renew();
+    assertThat(first.leading()).isTrue();
+
+    opens.set(false);
+    sees.set(true);
+    candidacy.renew();
+    assertThat(first.leading()).as("over the connections that it has").isTrue();
+  }
+
+  @Test
+  void ofTwoClaimsOnOneTermOneGetsThrough() throws LedgerException {
+    Claim claim = claim(first);
+
+    assertThat(claim.term()).isEqualTo(1);
+    assertThatThrownBy(() -> claim(first)).isInstanceOf(LedgerException.class);
+    assertThat(number("select term from cluster")).isEqualTo(1);
+    assertThat(number("select count(*) from failover")).isEqualTo(1);
+  }
+
+  /** Nothing is tried on the servers meanwhile. */
+  @Test
+  void everyObserverKnowsOfAFailoverThatIsUnderWay() throws SQLException, LedgerException {
+    Titles titles = new Titles(database, (_, _) -> {});
+    Claim claim = claim(first);
+    titles.read();
+    assertThat(titles.of(new ClusterId(CLUSTER)).acting()).isTrue();
+
+    ledger(first).completed(claim);
+    titles.read();
+    assertThat(titles.of(new ClusterId(CLUSTER)).acting()).isFalse();
+  }
+
+  @Test
+  void aClusterIsTakenOverWithItsEventOrNotAtAll() {
+    Titles titles =
+        new Titles(
+            database,
+            (_, _) -> {
+              throw new SQLException("no room");
+            });
+    DomainEvent told =
+        new DomainEvent(
+            new UUID(0, 9),
+            "orders",
+            "cluster.taken_over",
+            Instant.EPOCH,
+            Actor.person("admin"),
+            null,
+            "",
+            Map.of());
+
+    assertThatThrownBy(() -> titles.take(new ClusterId(CLUSTER), 2, told))
+        .isInstanceOf(SQLException.class);
+
+    assertThat(number("select count(*) from take_over")).isZero();
+  }
+
+  @Test
+  void whoDoesNotLeadClaimsNothing() throws SQLException {
+    second.renew();
+
+    assertRefused(() -> claim(second));
+    assertThat(number("select term from cluster")).isZero();
+  }
+
+  @Test
+  void aPausedClusterIsNotClaimed() throws SQLException {
+    control.execute("update cluster set paused = true");
+
+    assertRefused(() -> claim(first));
+    assertThat(number("select count(*) from failover")).isZero();
+  }
+
+  @Test
+  void whoHasLostTheLeaseRecordsNothingMore() throws SQLException, LedgerException {
+    Claim claim = claim(first);
+    control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
+    second.renew();
+
+    assertRefused(() -> ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir))));
+    assertRefused(() -> ledger(first).publish(claim, heir, true));
+    assertRefused(() -> ledger(first).completed(claim));
+    assertThat(number("select count(*) from failover_step")).isZero();
+
+    ledger(second).intend(carriedOnBy(second, claim), Map.of(Step.PROMOTE, List.of(heir)));
+    assertThat(number("select count(*) from failover_step")).isEqualTo(1);
+  }
+
+  @Test
+  void whoCarriesOnJudgesByTheSame() throws LedgerException, SQLException {
+    Electorate seen = electorate();
+    Electorate ordered =
+        new Electorate(
+            seen.cluster(),
+            seen.oldPrimary(),
+            "7585994203847104532",
+            seen.position(),
+            seen.timeline(),
+            new CommitWait(
+                "ANY 1 (heir)",
+                "remote_apply",
+                List.of("heir", "heir", "b,{\"}"),
+                Map.of(old.id(), "the old, \"{one}"),
+                List.of("ROLE \"a,b\"")),
+            true,
+            new Order(Actor.person("ops"), "it burns", heir.id(), Set.of("cool-down")));
+
+    ledger(first).claim(UUID.randomUUID(), UUID.randomUUID(), ordered, decision(), first.token());
+
+    assertThat(read(ordered.cluster())).isEqualTo(ordered);
+  }
+
+  private Electorate read(Cluster cluster) throws SQLException {
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery("select " + ElectorateRow.COLUMNS + " from failover")) {
+      row.next();
+      return ElectorateRow.read(row, cluster);
+    }
+  }
+
+  @Test
+  void whoCarriesOnReadsHowFarItCame() throws LedgerException {
+    Claim claim = claim(first);
+    ledger(first).intendCut(claim, Map.of(heir, "host=old"));
+    ledger(first).intendCut(claim, Map.of(heir, ""));
+    assertThat(ledger(second).progress(claim))
+        .isEqualTo(new Progress(null, false, Map.of(heir.id(), "host=old")));
+
+    ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
+
+    assertThat(ledger(second).progress(claim).promoting()).isEqualTo(heir.id());
+  }
+
+  @Test
+  void aPublishedPrimaryStandsInTheInventoryAndAnEndedFailoverTakesNoMore() throws LedgerException {
+    Claim claim = claim(first);
+
+    ledger(first).publish(claim, heir, true);
+    ledger(first).completed(claim);
+
+    assertThat(number("select count(*) from cluster where primary_node = '" + heir.id() + "'"))
+        .isEqualTo(1);
+    assertRefused(() -> ledger(first).publish(claim, old, true));
+  }
+
+  @Test
+  void aTimelineIsLeftWholeWhereItsFailoverLostNothingForCertain() throws LedgerException {
+    Claim claim = claim(first);
+    ledger(first).publish(claim, heir, false);
+    ledger(first).publish(claim, heir, true);
+    assertThat(ledger(second).timelinesLeftWhole(cluster().id())).as("still running").isEmpty();
+
+    ledger(first).completed(claim);
+
+    assertThat(ledger(second).timelinesLeftWhole(cluster().id()))
+        .containsExactly(claim.electorate().timeline());
+  }
+
+  @Test
+  void aRehearsalAsksEverythingAndRecordsNothing() throws LedgerException {
+    ledger(first).rehearse(first.token());
+
+    assertThat(number("select count(*) from failover")).isZero();
+    assertThat(number("select term from cluster")).isZero();
+  }
+
+  /** Scenario 18: it leads again when it wakes, and another was the leader meanwhile. */
+  @Test
+  void whoLeadsAgainUnderANewTokenRecordsNothingForAnOldClaim()
+      throws SQLException, LedgerException {
+    Claim claim = claim(first);
+    control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
+    second.renew();
+    second.release();
+    first.renew();
+
+    assertThat(first.leading()).isTrue();
+    assertThat(first.token()).isGreaterThan(claim.token());
+    assertRefused(() -> ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir))));
+    assertRefused(() -> ledger(first).publish(claim, heir, true));
+    assertRefused(() -> ledger(first).adopt(cluster(), heir.id(), claim.token()));
+    assertThat(number("select count(*) from failover_step")).isZero();
+  }
+
+  @Test
+  void aSecondFailoverBesideARunningOneIsNotOursToBegin() throws LedgerException, SQLException {
+    claim(first);
+    control.execute("update cluster set term = 0");
+
+    assertRefused(() -> claim(first));
+  }
+
+  @Test
+  void aStrayIsFencedOnlyWhileTheClusterIsAsItWasDecidedOn() throws SQLException, LedgerException {
+    control.execute("update cluster set primary_node = '" + heir.id() + "'");
+    ledger(first).intendFence(cluster(), old, first.token());
+    ledger(first).intendFence(cluster(), old, first.token());
+    assertThat(number("select count(*) from stray_fence")).isEqualTo(1);
+
+    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token() + 1));
+    control.execute("update cluster set paused = true");
+    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+    control.execute("update cluster set paused = false, primary_node = '" + old.id() + "'");
+    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+    control.execute("update cluster set primary_node = '" + heir.id() + "', term = 1");
+    assertRefused(() -> ledger(first).intendFence(cluster(), old, first.token()));
+  }
+
+  @Test
+  void votesAboutOneNodeAreNoVotesAboutAnother() throws LedgerException {
+    Diagnosis dead = new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, old.id(), "it is dead");
+    Votes here = new Votes(database, "here");
+    Votes there = new Votes(database, "there");
+    there.castAndRead(new ClusterId(CLUSTER), old.id(), dead);
+
+    assertThat(here.castAndRead(new ClusterId(CLUSTER), old.id(), dead)).hasSize(2);
+    assertThat(here.castAndRead(new ClusterId(CLUSTER), heir.id(), dead)).hasSize(1);
+  }
+
+  @Test
+  void anIncidentIsOpenUntilItIsEnded() throws LedgerException {
+    ToldIncident told = new ToldIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
+    ledger(first).opened(told);
+    ledger(first).opened(told);
+    assertThat(ledger(second).open()).containsExactly(told);
+
+    ledger(second).ended(told.id());
+    assertThat(ledger(first).open()).isEmpty();
+  }
+
+  /** The lease has to be renewed meanwhile, and somebody told. */
+  @Test
+  void clustersThatFailTogetherTakeFewConnections() throws SQLException, InterruptedException {
+    JdbcLedger ledger = ledger(first);
+    ToldIncident told = new ToldIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
+    List<Thread> telling = new ArrayList<>();
+    List<LedgerException> refused = Collections.synchronizedList(new ArrayList<>());
+    try (Connection busy = database.getConnection();
+        Statement lock = busy.createStatement()) {
+      busy.setAutoCommit(false);
+      lock.execute("lock table open_incident");
+      for (int i = 0; i < 30; i++) {
+        telling.add(
+            Thread.ofPlatform()
+                .start(() -> {
+                  try {
+                    ledger.opened(told);
+                  } catch (LedgerException tooLate) {
+                    refused.add(tooLate);
+                  }
+                }));
+      }
+      Eventually.holds(
+          "all but four wait for their turn",
+          Duration.ofSeconds(10),
+          () ->
+              telling.stream().filter(it -> it.getState() == Thread.State.TIMED_WAITING).count()
+                  == 26);
+    }
+    for (Thread each : telling) {
+      each.join();
+    }
+    assertThat(refused).isEmpty();
+    assertThat(number("select count(*) from open_incident")).isEqualTo(1);
+  }
+
+  @Test
+  void whomARunningFailoverPromotesIsKnownToEveryObserver() throws LedgerException {
+    Claim claim = claim(first);
+    assertThat(ledger(second).promoting()).isEmpty();
+
+    ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
+
+    assertThat(ledger(second).promoting())
+        .containsExactly(Map.entry(new ClusterId(CLUSTER), heir.id()));
+  }
+
+  @Test
+  void anOldPrimaryThatCommitsWaitForIsKnownAsSuch() throws LedgerException {
+    Claim claim = claim(first);
+    ledger(first).intend(claim, Map.of(Step.FENCE, List.of(old)));
+    assertThat(ledger(second).progress(claim).fencing()).isTrue();
+    ledger(first).publish(claim, heir, true);
+    ledger(first).awaitsStandby(claim);
+    ledger(first).completed(claim);
+
+    assertThat(ledger(second).leftovers())
+        .singleElement()
+        .satisfies(leftover -> assertThat(leftover.awaited()).isTrue());
+  }
+
+  @Test
+  void whoWasPromotedAndPassedOverIsLeftUntilItHasRejoined() throws LedgerException {
+    Claim claim = claim(first);
+    ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(spare)));
+    ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
+    ledger(first).publish(claim, heir, true);
+    ledger(first).completed(claim);
+    JdbcLedger reader = ledger(second);
+    assertThat(reader.leftovers())
+        .extracting(Leftover::node, Leftover::passedOver)
+        .containsExactlyInAnyOrder(tuple(old.id(), false), tuple(spare.id(), true));
+
+    for (Leftover leftover : reader.leftovers()) {
+      assertThat(reader.rejoined(leftover)).isTrue();
+      assertThat(reader.rejoined(leftover)).as("a second time").isFalse();
+    }
+    assertThat(reader.leftovers()).isEmpty();
+  }
+
+  /** As after a promotion by hand: heir is adopted, and old comes back. */
+  @Test
+  void whoWasFencedWithoutAFailoverIsLeftUntilItHasRejoined() throws LedgerException, SQLException {
+    control.execute("update cluster set primary_node = '" + old.id() + "'");
+    JdbcLedger ledger = ledger(first);
+    ledger.adopt(cluster(), heir.id(), first.token());
+    assertThat(ledger.leftovers()).isEmpty();
+    Cluster adopted = cluster().in(1, heir.id());
+    for (int time = 0; time < 2; time++) {
+      ledger.intendFence(adopted, old, first.token());
+
+      Leftover left = ledger.leftovers().getFirst();
+      assertThat(left)
+          .isEqualTo(new Leftover(null, null, adopted.id(), 1, heir.id(), old.id(), false, false));
+      assertThat(ledger.rejoined(left)).isTrue();
+      assertThat(ledger.rejoined(left)).as("a second time").isFalse();
+      assertThat(ledger.leftovers()).isEmpty();
+    }
+  }
+
+  @Test
+  void whoWasFencedAfterItsFailoverIsLeftByThatAlone() throws LedgerException {
+    Claim claim = claim(first);
+    JdbcLedger ledger = ledger(first);
+    ledger.publish(claim, heir, true);
+    ledger.completed(claim);
+    ledger.intendFence(cluster().in(claim.term(), heir.id()), old, first.token());
+
+    Leftover left = ledger.leftovers().getFirst();
+    assertThat(ledger.leftovers()).hasSize(1);
+    assertThat(left.failover()).isEqualTo(claim.id());
+    assertThat(ledger.rejoined(left)).isTrue();
+    assertThat(ledger.leftovers()).isEmpty();
+  }
+
+  @Test
+  void failoversFitIntoTheRoomThatIsKeptForAFullDisk() throws LedgerException, SQLException {
+    control.execute("select make_room(100)");
+    control.execute(
+        "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
+    assertThat(number("select count(*) from cluster")).isEqualTo(1);
+    long before = number(ROOM_TAKEN);
+
+    for (int term = 0; term < 50; term++) {
+      first.renew();
+      Electorate at = electorate(term);
+      JdbcLedger ledger = ledger(first);
+      Claim claim =
+          ledger.claim(UUID.randomUUID(), UUID.randomUUID(), at, decision(), first.token());
+      ledger.intendCut(claim, Map.of(heir, "host=old"));
+      ledger.intend(claim, Map.of(Step.PROMOTE, List.of(heir), Step.FENCE, List.of(old)));
+      ledger.publish(claim, heir, true);
+      ledger.completed(claim);
+      first.renew();
+      Cluster after = at.cluster().in(claim.term(), heir.id());
+      ledger.intendFence(after, old, first.token());
+      ledger.intendFollow(after, spare, first.token());
+      new Votes(database, "here").castAndRead(after.id(), old.id(), lost(Diagnosis.Kind.HEALTHY));
+    }
+
+    assertThat(number(ROOM_TAKEN)).isEqualTo(before);
+  }
+
+  @Test
+  void withoutASecretKeyTheRehearsalFailsAndNoUpstreamIsRecorded() throws LedgerException {
+    Claim claim = claim(first);
+    JdbcLedger keyless =
+        new JdbcLedger(
+            database,
+            first.holder(),
+            new NoSecretKey(),
+            new FixedInventory(),
+            "first",
+            recovered::add,
+            Thread.ofVirtual().factory());
+
+    assertThatThrownBy(keyless::rehearseSealing)
+        .isInstanceOf(LedgerException.class)
+        .hasMessageContaining("no key");
+    assertThatThrownBy(() -> keyless.intendCut(claim, Map.of(heir, "host=old")))
+        .isInstanceOf(LedgerException.class);
+  }
+
+  @Test
+  void whoStillSeesAPrimaryLearnsThatAnotherLostIt() throws LedgerException, SQLException {
+    Votes here = new Votes(database, "here");
+    Votes there = new Votes(database, "there");
+    ClusterId orders = new ClusterId(CLUSTER);
+    assertThat(there.suspected()).isEmpty();
+
+    here.castAndRead(orders, old.id(), lost(Diagnosis.Kind.PRIMARY_UNREACHABLE));
+    assertThat(here.suspected()).as("its own suspicion").isEmpty();
+    assertThat(there.suspected()).containsExactly(orders);
+
+    there.castAndRead(orders, old.id(), lost(Diagnosis.Kind.HEALTHY));
+    assertThat(here.castAndRead(orders, old.id(), lost(Diagnosis.Kind.PRIMARY_UNREACHABLE)))
+        .contains(new Vote("there", Diagnosis.Kind.HEALTHY));
+    assertThat(here.suspected()).as("nobody else has lost it").isEmpty();
+
+    control.execute("update vote set cast_at = cast_at - interval '3 s'");
+    assertThat(there.suspected()).as("long ago").isEmpty();
+  }
+
+  /** So it follows old as a cascade, should that come back first. */
+  @Test
+  void whoWasAwayWhenItsPrimaryWasReplacedMissedItUntilItIsPointedToTheNewOne()
+      throws LedgerException {
+    ClusterId orders = cluster().id();
+    JdbcLedger ledger = ledger(first);
+    Claim claim = claim(first);
+    ledger.publish(claim, heir, true);
+    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).as("it runs").isFalse();
+    ledger.completed(claim);
+
+    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).isTrue();
+    assertThat(ledger.missedReplacement(orders, heir.id(), spare.id())).isFalse();
+    assertThat(ledger.missedReplacement(orders, old.id(), old.id())).as("replaced").isFalse();
+    NodeId added = new NodeId(new UUID(-1, -1));
+    assertThat(ledger.missedReplacement(orders, old.id(), added)).as("since").isFalse();
+
+    ledger.intendFollow(cluster().in(claim.term(), heir.id()), spare, first.token());
+    assertThat(ledger.missedReplacement(orders, old.id(), spare.id())).isFalse();
+  }
+
+  @Test
+  void whoWasTurnedByTheFailoverMissedNothing() throws LedgerException {
+    JdbcLedger ledger = ledger(first);
+    Claim claim = claim(first);
+    ledger.intend(claim, Map.of(Step.REPOINT, List.of(spare)));
+    ledger.publish(claim, heir, true);
+    ledger.completed(claim);
+
+    assertThat(ledger.missedReplacement(cluster().id(), old.id(), spare.id())).isFalse();
+  }
+
+  private Diagnosis lost(Diagnosis.Kind kind) {
+    return new Diagnosis(kind, old.id(), "as the test says");
+  }
+
+  private static Claim carriedOnBy(Lease lease, Claim claim) {
+    return new Claim(claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
+  }
+
+  private static final class NoSecretKey implements Sealing {
+    @Override
+    public byte[] seal(UUID context, String secret) {
+      throw new MissingSecretException("no key");
+    }
+
+    @Override
+    public String open(UUID context, byte[] sealed) {
+      throw new MissingSecretException("no key");
+    }
+  }
+
+  /** One cluster, whose passwords may be had or not. */
+  private static final class Keyed extends FixedInventory {
+    private final AtomicBoolean opens;
+
+    Keyed(Cluster cluster, AtomicBoolean opens) {
+      super(cluster);
+      this.opens = opens;
+    }
+
+    @Override
+    public Credentials credentials(NodeId node) {
+      if (!opens.get()) {
+        throw new MissingSecretException("it does not open");
+      }
+      return new Credentials("u", "p", "d");
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package org.failoverdashboard.failover.internal.moves;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.failover.api.RegionMove.State;
+import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
+import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** A real control database with three clusters to be moved between two regions. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class ThreeClusters {
+  static final Actor ANN = Actor.person("ann");
+
+  PGSimpleDataSource database;
+  MoveStore store;
+  private ControlPostgres control;
+
+  @BeforeAll
+  void start(@TempDir Path directory) {
+    control = new ControlPostgres(directory);
+    database = control.dataSource();
+    store = new MoveStore(database, (_, _) -> {});
+  }
+
+  @AfterAll
+  void stop() {
+    control.close();
+  }
+
+  /** Clusters 1 to 3, each with a primary in eu and a standby in us. */
+  @BeforeEach
+  void threeClusters() throws SQLException {
+    execute("truncate region_move, failover, operation, cluster, node, region cascade");
+    execute("insert into region values ('eu', 'Eu', 0, 0, 'eu', 0), ('us', 'Us', 0, 0, 'us', 0)");
+    for (int number = 1; number <= 3; number++) {
+      execute(
+          "insert into cluster (id, name, policy) values ('%s', 'c%d', '{}')"
+              .formatted(cluster(number).value(), number));
+      node(number, home(number), "eu");
+      node(number, away(number), "us");
+      primary(number, home(number));
+    }
+  }
+
+  Stored move(UUID id) throws SQLException {
+    return store.read(MoveStore.ONE, id).getFirst();
+  }
+
+  List<State> states(UUID id) throws SQLException {
+    return move(id).move().clusters().stream().map(member -> member.state()).toList();
+  }
+
+  static ClusterId cluster(int number) {
+    return new ClusterId(new UUID(1, number));
+  }
+
+  static UUID home(int number) {
+    return new UUID(2, number);
+  }
+
+  static UUID away(int number) {
+    return new UUID(3, number);
+  }
+
+  void node(int number, UUID id, String region) throws SQLException {
+    execute(
+        "insert into node (id, cluster_id, name, region_code, host, port, promotion, db_user,"
+            + " db_name, password_reference) values ('%s', '%s', '%s', '%s', '%s', 5432,"
+                .formatted(id, cluster(number).value(), region + number, region, id)
+            + " 'ALLOWED', 'u', 'd', 'env:X')");
+  }
+
+  /** The first cluster has one more standby in eu. */
+  void neighbour(UUID id) throws SQLException {
+    execute("update node set name = 'old', host = 'old' where id = '%s'".formatted(home(1)));
+    node(1, id, "eu");
+  }
+
+  void primary(int number, UUID node) throws SQLException {
+    execute(
+        "update cluster set primary_node = '%s' where id = '%s'"
+            .formatted(node, cluster(number).value()));
+  }
+
+  void execute(String sql) throws SQLException {
+    control.execute(sql);
+  }
+}

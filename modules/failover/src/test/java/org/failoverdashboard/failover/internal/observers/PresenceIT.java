@@ -1,0 +1,94 @@
+package org.failoverdashboard.failover.internal.observers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+import org.failoverdashboard.failover.api.RunningObserver;
+import org.failoverdashboard.failover.internal.OneCluster;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** On a real control database: observers know each other. */
+class PresenceIT extends OneCluster {
+  private static final UUID FIRST_RUN = new UUID(0, 1);
+  private static final UUID SECOND_RUN = new UUID(0, 2);
+  private static final UUID LATER_RUN = new UUID(0, 3);
+
+  private final Time time = new SystemTime();
+  private Presence first;
+  private Presence second;
+
+  @BeforeEach
+  void nobody() throws SQLException {
+    control.execute("truncate observer");
+    first = new Presence(database, FIRST_RUN, "first", null, time);
+    second = new Presence(database, SECOND_RUN, "second", "eu-west-1", time);
+  }
+
+  @Test
+  void eachKnowsTheOtherWithoutHavingBeenTold() throws SQLException {
+    first.renew();
+    second.renew();
+    first.renew();
+
+    assertThat(first.all()).extracting(RunningObserver::name).containsExactly("first", "second");
+    assertThat(first.all()).extracting(RunningObserver::here).containsExactly(true, false);
+    assertThat(second.all()).extracting(RunningObserver::here).containsExactly(false, true);
+    assertThat(first.all()).extracting(RunningObserver::region).containsExactly(null, "eu-west-1");
+    assertThat(first.all()).allMatch(it -> it.age().compareTo(Duration.ofSeconds(30)) < 0);
+  }
+
+  @Test
+  void theHolderOfTheLeaseLeads() throws SQLException {
+    new Lease(database, "second/" + SECOND_RUN, time).renew();
+    first.renew();
+    second.renew();
+
+    assertThat(second.all()).extracting(RunningObserver::leads).containsExactly(false, true);
+
+    control.execute("update lease set expires_at = clock_timestamp()");
+    second.renew();
+
+    assertThat(second.all()).noneMatch(RunningObserver::leads);
+  }
+
+  @Test
+  void whoLeftIsNotShownAndWhoFellSilentIsShownOlder() throws SQLException {
+    first.renew();
+    second.renew();
+    control.execute(
+        "update observer set seen_at = seen_at - interval '40 s' where name = 'second'");
+    first.renew();
+
+    assertThat(first.all().getLast().age()).isGreaterThan(Duration.ofSeconds(39));
+
+    second.leave();
+    first.renew();
+
+    assertThat(first.all()).extracting(RunningObserver::name).containsExactly("first");
+  }
+
+  @Test
+  void aRestartedObserverTakesThePlaceOfItsSilentRun() throws SQLException {
+    first.renew();
+    control.execute("update observer set seen_at = seen_at - interval '11 s'");
+
+    Presence again = new Presence(database, LATER_RUN, "first", null, time);
+    again.renew();
+
+    assertThat(again.all()).extracting(RunningObserver::run).containsExactly(LATER_RUN);
+  }
+
+  @Test
+  void twoThatRunUnderOneNameAreBothShown() throws SQLException {
+    first.renew();
+    Presence twin = new Presence(database, LATER_RUN, "first", null, time);
+    twin.renew();
+
+    assertThat(twin.all()).hasSize(2);
+  }
+}

@@ -1,0 +1,111 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.security.SecureRandom;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.internal.LedCluster;
+import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.UuidV7;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A drill goes there and back again. */
+class DrillsIT extends LedCluster {
+  @Test
+  void aDrillIsSentBackOnceWhenItsOldPrimaryStreamsAgain() throws SQLException, LedgerException {
+    UUID there = drill();
+    drills().sendBack();
+    assertThat(ledger().ordered()).isEmpty();
+
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+    lease.renew();
+    drills().sendBack();
+    drills().sendBack();
+
+    PlacedOrder back = ledger().ordered().getFirst();
+    assertThat(back.kind()).isEqualTo(PlacedOrder.Kind.DRILL);
+    assertThat(back.target()).isEqualTo(old.id());
+    assertThat(back.by()).isEqualTo(ADMIN);
+    assertThat(back.reason()).isEqualTo("back after the drill: to see it");
+    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(back.id(), there);
+
+    control.execute(
+        "update failover set id = '%s', rejoined_at = clock_timestamp() where id = '%s'"
+            .formatted(back.id(), there));
+    drills().sendBack();
+    assertThat(orders().page(null, 10)).hasSize(2);
+  }
+
+  @Test
+  void aDrillIsNotSentBackLateNorAfterAnotherOrderNorByWhoDoesNotLead()
+      throws SQLException, LedgerException {
+    drill();
+    control.execute(
+        "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"
+            + " min'");
+    drills().sendBack();
+    assertThat(ledger().ordered()).isEmpty();
+
+    control.execute("update failover set ended_at = clock_timestamp()");
+    control.execute("update lease set token = token + 1");
+    drills().sendBack();
+    assertThat(ledger().ordered()).isEmpty();
+
+    control.execute("update lease set token = token - 1");
+    UUID other = orders().place(switchover("heir", "another"), ADMIN, null);
+    control.execute(
+        "update operation set ended_at = clock_timestamp(), ended_as = 'REFUSED' where id = '"
+            + other
+            + "'");
+    drills().sendBack();
+    assertThat(ledger().ordered()).isEmpty();
+  }
+
+  /** Its way back is ordered under another key of the same kind. */
+  @Test
+  void whatARegionsDrillMovedIsNotSentBackSingly() throws SQLException, LedgerException {
+    UUID move = UUID.randomUUID();
+    control.execute(
+        "insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,"
+            + " request_digest) values ('%s', 'EVACUATE', true, 'eu', '{eu}', 'to see it', '%s', '%s',"
+                .formatted(move, ADMIN.kind(), ADMIN.name())
+            + " 'd')");
+    drill("move " + move + " " + UUID.randomUUID() + " 1");
+    control.execute("update failover set rejoined_at = clock_timestamp()");
+
+    drills().sendBack();
+    assertThat(ledger().ordered()).isEmpty();
+
+    control.execute("update region_move set drill = false");
+    drills().sendBack();
+    assertThat(ledger().ordered()).as("by this alone").hasSize(1);
+  }
+
+  private UUID drill() throws LedgerException {
+    return drill(null);
+  }
+
+  /** A drill whose way there is completed. */
+  private UUID drill(@Nullable String key) throws LedgerException {
+    Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
+    UUID id = orders().place(request, ADMIN, key);
+    ledger().completed(claim(id));
+    return id;
+  }
+
+  private Drills drills() {
+    return new Drills(
+        new LeasedStatements(database, lease.holder()),
+        lease,
+        new UuidV7(new SystemTime(), new SecureRandom()));
+  }
+}

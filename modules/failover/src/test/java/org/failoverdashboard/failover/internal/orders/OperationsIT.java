@@ -1,0 +1,374 @@
+package org.failoverdashboard.failover.internal.orders;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Step;
+import org.failoverdashboard.core.domain.StandbyConfig;
+import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
+import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.failover.api.Operation;
+import org.failoverdashboard.failover.api.Operation.Kind;
+import org.failoverdashboard.failover.api.Operation.State;
+import org.failoverdashboard.failover.api.OrderService.Request;
+import org.failoverdashboard.failover.internal.LedCluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.junit.jupiter.api.Test;
+
+/** An order is recorded once, and carried out once or not at all. */
+class OperationsIT extends LedCluster {
+  @Test
+  void anOrderWaitsUntilTheLeaderBeginsItAsTheSwitchoverOfItsId() throws LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    assertThat(operation(id).state()).isEqualTo(State.WAITING);
+    PlacedOrder waiting = ledger().ordered().getFirst();
+    assertThat(waiting)
+        .isEqualTo(
+            new PlacedOrder(
+                id,
+                new ClusterId(CLUSTER),
+                PlacedOrder.Kind.SWITCHOVER,
+                heir.id(),
+                Set.of(),
+                ADMIN,
+                "maintenance"));
+
+    Claim claim = claim(id);
+    ledger().intend(claim, Map.of(Step.QUIESCE, List.of(old)));
+
+    assertThat(ledger().ordered()).isEmpty();
+    assertThat(claim.target()).isEqualTo(heir.id());
+    assertThat(ledger().running(lease.token())).containsExactly(claim);
+    assertThat(operation(id).state()).isEqualTo(State.RUNNING);
+    assertThat(operation(id).steps()).extracting(Operation.Step::step).containsExactly("QUIESCE");
+
+    ledger().publish(claim, heir, true);
+    ledger().completed(claim);
+
+    assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
+    assertThat(operation(id).newPrimary()).isEqualTo("heir");
+    assertThat(operation(id).endedAt()).isNotNull();
+  }
+
+  @Test
+  void anOrderIsThereWithItsEventOrNotAtAll() {
+    history = OperationsIT::kill;
+
+    assertThatThrownBy(() -> orders().place(switchover("heir", "maintenance"), ADMIN, null))
+        .isInstanceOf(ControlDatabaseException.class);
+
+    assertThat(orders().page(null, 10)).isEmpty();
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void whoeverCannotOrderAFailoverIsToldHowToHelpThemselves() {
+    history = OperationsIT::kill;
+
+    Request failover = new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
+
+    assertThatThrownBy(() -> orders().place(failover, ADMIN, null))
+        .isInstanceOf(ControlDatabaseException.class)
+        .hasMessageContaining("promote a standby by hand");
+  }
+
+  /** An observer that froze while it appended an event holds up orders for seconds. */
+  @Test
+  void aTermIsClaimedWhileAnOrderWaitsForTheEventStore() {
+    List<UUID> claimed = new ArrayList<>();
+    history =
+        (_, _) -> {
+          database.setOptions("-c lock_timeout=100ms");
+          claimed.add(claiming(new UUID(0, 9)).id());
+        };
+
+    orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    assertThat(claimed).containsExactly(new UUID(0, 9));
+  }
+
+  @Test
+  void anOrderWaitsForTheOneThatIsBeingRecordedAlsoByTheReleaseBefore() {
+    history =
+        (_, _) -> {
+          history = (_, _) -> {};
+          database.setOptions("-c lock_timeout=100ms");
+          assertThatThrownBy(() -> orders().place(switchover("heir", "another"), ADMIN, null))
+              .isInstanceOf(ControlDatabaseException.class)
+              .hasRootCauseMessage("ERROR: canceling statement due to lock timeout");
+          assertThatThrownBy(() ->
+                  control.execute("select from cluster where id = '" + CLUSTER + "' for update"))
+              .hasMessageContaining("lock timeout");
+        };
+
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(id);
+  }
+
+  private Claim claiming(UUID id) throws SQLException {
+    try {
+      return claim(id);
+    } catch (LedgerException failure) {
+      throw new SQLException(failure);
+    }
+  }
+
+  /** The session is killed between the change and its event. */
+  private static void kill(Connection connection, List<DomainEvent> told) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("select pg_terminate_backend(pg_backend_pid())");
+    }
+  }
+
+  @Test
+  void whatWasGivenUpSaysWhy() throws LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    ledger().abandoned(claim(id), "it did not catch up");
+
+    assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
+    assertThat(operation(id).outcome()).isEqualTo("it did not catch up");
+  }
+
+  @Test
+  void anOrderIsNotCarriedOutTwice() throws LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    ledger().completed(claim(id));
+
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
+    assertThat(ledger().ordered()).isEmpty();
+  }
+
+  @Test
+  void whatIsRefusedIsNotBegunAfterwards() throws LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
+
+    assertThat(operation(id).state()).isEqualTo(State.REFUSED);
+    assertThat(operation(id).outcome()).isEqualTo("because");
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
+  }
+
+  /** A second leader that asked again would send the primary back. */
+  @Test
+  void whatWasHandedToPatroniIsGivenToNobodyElse() throws SQLException, LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    PlacedOrder ordered = ledger().ordered().getFirst();
+    UUID incident = new UUID(0, 8);
+
+    Instant expires = operation(id).expiresAt();
+
+    ledger().handToPatroni(ordered, incident, lease.token());
+
+    assertThat(operation(id).expiresAt())
+        .as("the release before would offer it for longer")
+        .isEqualTo(expires);
+    assertThat(ledger().ordered()).isEmpty();
+    assertThat(operation(id).state()).isEqualTo(State.RUNNING);
+    assertThat(operation(id).incident()).isEqualTo(incident);
+    assertThatThrownBy(() -> ledger().handToPatroni(ordered, incident, lease.token()))
+        .isInstanceOf(LedgerException.class);
+    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(InventoryConflictException.class);
+
+    control.execute("update operation set expires_at = clock_timestamp()");
+    assertThat(operation(id).state()).isEqualTo(State.RUNNING);
+    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(InventoryConflictException.class);
+
+    control.execute("update operation set handed_over_at = handed_over_at - interval '3 minutes'");
+    assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
+    assertThat(operation(id).outcome()).contains("see who leads");
+
+    ledger().answer(ordered, decision(Outcome.SWITCH_OVER), lease.token());
+    assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
+    assertThat(operation(id).outcome()).isEqualTo("because");
+  }
+
+  /** Whoever leads goes on with its last step, and nobody with an earlier one. */
+  @Test
+  void aSwitchoverToAnotherClusterGoesOnUntilItHasEnded() throws SQLException, LedgerException {
+    UUID id = orders().place(switchover(null, "maintenance"), ADMIN, null);
+    ClusterId west = new ClusterId(new UUID(0, 77));
+    control.execute(
+        "insert into cluster (id, name, policy, term) values ('%s', 'west', '{}', 1)"
+            .formatted(west.value()));
+    control.execute(
+        "update operation set handed_over_at = clock_timestamp(), successor = '%s'"
+            .formatted(west.value()));
+    PlacedOrder waiting = ledger().ordered().getFirst();
+    assertThat(waiting.across()).isEqualTo(new ClusterSwitchover(west, null));
+    assertThat(operation(id).state()).isEqualTo(State.WAITING);
+    assertThat(operation(id).target()).isEqualTo("west");
+
+    StandbyConfig before = new StandbyConfig("vip", "5432", null);
+    Begun aimed = new Begun(ClusterSwitchover.Step.AIMED, new UUID(0, 8), old.id(), before);
+    ledger().intend(waiting, aimed, lease.token());
+    control.execute("update cluster set paused = true");
+    PlacedOrder running = ledger().ordered().getFirst();
+    assertThat(running.across()).isEqualTo(new ClusterSwitchover(west, aimed));
+    assertThat(operation(id).state()).isEqualTo(State.RUNNING);
+    assertThat(operation(id).incident()).isEqualTo(aimed.incident());
+
+    Begun promoted = new Begun(ClusterSwitchover.Step.PROMOTED, aimed.incident(), old.id(), before);
+    ledger().intend(running, promoted, lease.token());
+    assertThatThrownBy(() -> ledger().intend(running, aimed, lease.token()))
+        .isInstanceOf(LedgerException.class);
+    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(InventoryConflictException.class);
+
+    assertThatThrownBy(() -> control.execute("delete from cluster where name = 'west'"))
+        .hasMessageContaining("west takes part in a switchover between clusters");
+    assertThatThrownBy(
+            () -> control.execute("delete from node where id = '%s'".formatted(old.id().value())))
+        .hasMessageContaining("takes part in a switchover between clusters");
+
+    control.execute("update operation set expires_at = clock_timestamp()");
+    PlacedOrder late = ledger().ordered().getFirst();
+    assertThat(late.across()).isEqualTo(new ClusterSwitchover(west, promoted, true));
+    assertThat(operation(id).state()).isEqualTo(State.RUNNING);
+    ledger().answer(late, decision(Outcome.NOTHING), lease.token());
+    assertThat(ledger().ordered()).isEmpty();
+    assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
+    control.execute("delete from cluster where name = 'west'");
+    assertThat(operation(id).target()).isNull();
+  }
+
+  @Test
+  void whatHasExpiredOrWasPausedIsNotHandedToPatroni() throws SQLException, LedgerException {
+    orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    PlacedOrder ordered = ledger().ordered().getFirst();
+
+    control.execute("update cluster set paused = true");
+    assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
+        .isInstanceOf(LedgerException.class);
+
+    control.execute("update cluster set paused = false");
+    control.execute("update operation set expires_at = clock_timestamp()");
+    assertThatThrownBy(() -> ledger().handToPatroni(ordered, CLUSTER, lease.token()))
+        .isInstanceOf(LedgerException.class);
+  }
+
+  @Test
+  void anExpiredOrderIsNeverBegun() throws SQLException, LedgerException {
+    UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    control.execute("update operation set expires_at = clock_timestamp()");
+
+    assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
+    assertThat(ledger().ordered()).isEmpty();
+    assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
+  }
+
+  /** It would leave the node that has just taken over. */
+  @Test
+  void aSwitchoverToAnybodyIsRefusedOnceAFailoverCameBetween() throws LedgerException {
+    Claim failover = claim(new UUID(0, 9));
+    UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
+    ledger().publish(failover, heir, true);
+    ledger().completed(failover);
+
+    assertThat(ledger().ordered()).isEmpty();
+
+    assertThat(operation(anywhere).state()).isEqualTo(State.REFUSED);
+    assertThat(operation(anywhere).outcome())
+        .isEqualTo(
+            "a failover came between: see who is the primary now, and order it again if it is still"
+                + " to move");
+    UUID again = orders().place(switchover(null, "maintenance"), ADMIN, null);
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(again);
+  }
+
+  @Test
+  void aSwitchoverToAnybodyWaitsForAFailoverThatIsGivenUp() throws LedgerException {
+    Claim failover = claim(new UUID(0, 9));
+    UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
+    assertThat(ledger().ordered()).isEmpty();
+
+    ledger().abandoned(failover, "the primary is back");
+
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(anywhere);
+  }
+
+  @Test
+  void aSwitchoverToWhomSomebodyNamedOutlastsAFailover() throws LedgerException {
+    Claim failover = claim(new UUID(0, 9));
+    UUID there = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+    ledger().completed(failover);
+
+    assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(there);
+  }
+
+  @Test
+  void theSameKeyWithTheSameOrderIsTheSameOrder() {
+    UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
+    UUID again = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
+
+    assertThat(again).isEqualTo(first);
+    assertThat(events).extracting(DomainEvent::type).containsExactly("operation.ordered");
+    assertThatThrownBy(() -> orders().place(switchover(null, "maintenance"), ADMIN, "key-1"))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining("used for another request");
+  }
+
+  @Test
+  void oneOrderOfAClusterWaitsAtATime() {
+    UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, null);
+
+    assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
+        .isInstanceOf(InventoryConflictException.class)
+        .hasMessageContaining(first.toString());
+  }
+
+  @Test
+  void everythingThatIsWrongIsSaidAtOnce() {
+    Request wrong = new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
+
+    assertThatThrownBy(() -> orders().place(wrong, ADMIN, null))
+        .isInstanceOfSatisfying(
+            InvalidInputException.class,
+            invalid ->
+                assertThat(invalid.violations())
+                    .extracting(InvalidInputException.Violation::field)
+                    .containsExactly("reason", "target", "override[0]"));
+    assertThatThrownBy(() -> orders().place(switchover("old", "why"), ADMIN, null))
+        .hasMessageContaining("is the primary already");
+    assertThatThrownBy(() ->
+            orders()
+                .place(
+                    new Request("nowhere", Kind.SWITCHOVER, null, List.of(), "why"), ADMIN, null))
+        .isInstanceOf(NotInInventoryException.class);
+    assertThat(orders().page(null, 10)).isEmpty();
+  }
+
+  @Test
+  void ordersAreListedFromTheNewest() throws LedgerException {
+    UUID first = orders().place(switchover("heir", "one"), ADMIN, null);
+    ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
+    UUID second = orders().place(switchover("heir", "two"), ADMIN, null);
+
+    assertThat(orders().page(null, 10)).extracting(Operation::id).containsExactly(second, first);
+    assertThat(orders().page(second, 10)).extracting(Operation::id).containsExactly(first);
+  }
+}

@@ -1,0 +1,382 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.PatroniCluster;
+import org.failoverdashboard.core.api.Veto;
+import org.failoverdashboard.core.domain.StormBrake;
+import org.failoverdashboard.core.readiness.Equipment;
+import org.failoverdashboard.core.readiness.Title;
+import org.failoverdashboard.core.supervise.fleet.FleetBrake;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.orders.Patroni;
+import org.failoverdashboard.failover.api.ReadinessChanged;
+import org.failoverdashboard.failover.internal.LedCluster;
+import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.failover.internal.observers.Votes;
+import org.failoverdashboard.failover.internal.orders.OrderCheck;
+import org.failoverdashboard.failover.internal.orders.OrderPreview;
+import org.failoverdashboard.lab.fixture.ReadyDatabase;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.Time;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Nobody listens at the addresses; each sign-in is refused as the test says. */
+class ReadinessWatchTest implements NodeConnections, Lookout, Time {
+  private final List<String> asked = new ArrayList<>();
+  private final Map<String, Duration> patience = new HashMap<>();
+  private final List<DomainEvent> told = new ArrayList<>();
+  private final List<ReadinessChanged> changes = new ArrayList<>();
+  private final Set<String> wrongPasswords = new HashSet<>();
+  private final Set<String> unseen = new HashSet<>();
+  private final Set<String> answering = new HashSet<>();
+  private Kind diagnosed = Kind.HEALTHY;
+  private boolean declared;
+  private List<Node> nodes = List.of(node("alpha", 1), node("beta", 2));
+  private long nanos;
+  private final ReadinessWatch watch =
+      new ReadinessWatch(
+          this,
+          this,
+          seen -> Lookout.snapshot(seen, nanoTime()),
+          new Equipment(true, true, null),
+          cluster -> Title.of(new UUID(0, 9)),
+          new DeclaredPatroni(),
+          (cluster, acts) -> true,
+          this,
+          new Journal(told::add, () -> new UUID(0, 7), this),
+          changes::add,
+          Lookout::inPlace,
+          this);
+
+  @Test
+  void aNewClusterIsLookedAtAtOnceAndOneThatStaysInItsTurn() {
+    watch.tend();
+    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta");
+
+    for (int turn = 0; turn < 60; turn++) {
+      watch.tend();
+    }
+    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta", "alpha", "beta");
+  }
+
+  @Test
+  void aClusterIsJudgedOnceEveryNodeWasSeen() {
+    unseen.add("beta");
+    watch.tend();
+    assertThat(asked).isEmpty();
+
+    unseen.clear();
+    watch.tend();
+    assertThat(asked).isNotEmpty();
+  }
+
+  @Test
+  void aChangedClusterIsLookedAtAtOnce() {
+    watch.tend();
+    nodes = List.of(node("alpha", 1), node("gamma", 3));
+    watch.tend();
+
+    assertThat(asked).contains("gamma");
+  }
+
+  @Test
+  void aClusterIsLookedAtAtOnceWhenAServerIsBack() {
+    answering.add("alpha");
+    watch.tend();
+    asked.clear();
+    watch.tend();
+    assertThat(asked).isEmpty();
+
+    answering.add("beta");
+    watch.tend();
+    assertThat(asked).contains("beta");
+  }
+
+  @Test
+  void anOrderIsNotJudgedByTheMomentBeforeAServerWasBack() throws InterruptedException {
+    answering.add("alpha");
+    watch.tend();
+    asked.clear();
+
+    answering.add("beta");
+    watch.now(all().getFirst());
+
+    assertThat(asked).contains("beta");
+  }
+
+  /** Every server answers all along, also in a switchover that is undone. */
+  @Test
+  void aClusterIsLookedAtAtOnceWhenItIsWholeAgain() {
+    answering.addAll(List.of("alpha", "beta"));
+    diagnosed = Kind.NO_PRIMARY;
+    watch.tend();
+    asked.clear();
+
+    diagnosed = Kind.HEALTHY;
+    watch.tend();
+    assertThat(asked).contains("alpha", "beta");
+
+    asked.clear();
+    watch.tend();
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void whoAnswersTheMonitoringIsAskedTwice() {
+    answering.add("beta");
+    watch.tend();
+
+    assertThat(asked).containsExactlyInAnyOrder("alpha", "beta", "beta");
+    assertThat(patience.get("alpha"))
+        .as("whoever does not holds up no order")
+        .isLessThan(Duration.ofSeconds(1));
+    assertThat(patience.get("beta")).isGreaterThan(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void whoIsAboutToReplaceAPrimaryIsNotHeldUp() {
+    diagnosed = Kind.PRIMARY_SUSPECTED;
+
+    watch.tend();
+
+    assertThat(asked).isEmpty();
+  }
+
+  @Test
+  void anOrderIsJudgedByAMomentAgoOrAnew() throws InterruptedException {
+    watch.now(seen());
+    watch.now(seen());
+    assertThat(asked).hasSize(2);
+
+    nanos += Duration.ofSeconds(4).toNanos();
+    wrongPasswords.add("beta");
+
+    assertThat(watch.now(seen()).findings())
+        .extracting(Finding::check)
+        .contains("password-refused");
+    assertThat(watch.lately(new ClusterId(new UUID(1, 1)))).isEqualTo(watch.now(seen()));
+  }
+
+  @Test
+  void soIsWhatAnOrderWouldLeadTo() throws InterruptedException {
+    watch.now(seen());
+    nanos += Duration.ofSeconds(4).toNanos();
+    wrongPasswords.add("alpha");
+    Journal journal = new Journal(told::add, () -> new UUID(0, 7), this);
+    Actor ann = Actor.person("ann");
+    FleetBrake brake =
+        new FleetBrake(
+            new StormBrake(StormBrake.Limits.DEFAULT), List::of, this, journal, ann, this);
+    Votes votes = new Votes(new PGSimpleDataSource(), "here");
+    Situation situation = new Situation(this, new ReadyDatabase(), this, votes, brake, this);
+
+    Decision decision =
+        new OrderPreview(this, situation, watch, Patroni.NONE)
+            .decide(
+                seen().observations().cluster(),
+                LedCluster.switchover("beta", "why"),
+                new OrderCheck.Checked(Optional.of(nodes.getLast()), "why"),
+                ann);
+
+    assertThat(decision.vetoes()).extracting(Veto::guard).contains("password-refused");
+  }
+
+  @Test
+  void whoeverMendedSomethingIsAnsweredAnewUnlessThatWouldHoldUpAFailover()
+      throws InterruptedException {
+    ClusterId cluster = new ClusterId(new UUID(1, 1));
+    watch.now(cluster);
+    nanos += Duration.ofSeconds(4).toNanos();
+    watch.now(cluster);
+    assertThat(asked).hasSize(4);
+
+    nanos += Duration.ofSeconds(4).toNanos();
+    diagnosed = Kind.PRIMARY_SUSPECTED;
+    assertThat(watch.now(cluster)).isPresent();
+    assertThat(asked).hasSize(4);
+  }
+
+  /** Somebody else may act on them. Whoever failed to answer is not waited for. */
+  @Test
+  void beforeAServerIsTouchedItIsLookedAtUnlessThatWasAShortWhileAgo() throws InterruptedException {
+    diagnosed = Kind.PRIMARY_DEAD;
+    unseen.add("beta");
+
+    watch.before(seen());
+    watch.before(seen());
+    assertThat(asked).containsExactly("beta");
+
+    nanos += ReadinessWatch.SHORT_WHILE.toNanos();
+    watch.before(seen());
+    assertThat(asked).containsExactly("beta", "beta");
+  }
+
+  /** Patroni may restart the primary at once. */
+  @Test
+  void aClusterIsLeftToPatroniFromTheMomentItIsDeclared() throws InterruptedException {
+    watch.now(seen());
+    asked.clear();
+    declared = true;
+    diagnosed = Kind.PRIMARY_DEAD;
+
+    assertThat(watch.before(seen()).watchedOnly()).isTrue();
+    assertThat(watch.before(seen()).findings()).extracting(Finding::check).contains("patroni");
+    assertThat(watch.lately(new ClusterId(new UUID(1, 1))).watchedOnly()).isTrue();
+    assertThat(asked).as("nobody waits for an answer").isEmpty();
+  }
+
+  private final class DeclaredPatroni implements Patroni {
+    @Override
+    public boolean decides(ClusterId cluster) {
+      return declared;
+    }
+
+    @Override
+    public PatroniCluster look(Cluster cluster) {
+      throw new AssertionError("it need not answer");
+    }
+
+    @Override
+    public Answer order(
+        Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target) {
+      throw new AssertionError("nothing is ordered");
+    }
+  }
+
+  /** What is there for a moment is no news; what stays is told once, and so is its end. */
+  @Test
+  void historyHearsOfWhatTwoLooksFound() throws InterruptedException {
+    look();
+    wrongPasswords.add("beta");
+    look();
+    wrongPasswords.clear();
+    look();
+    look();
+    assertThat(told).isEmpty();
+    assertThat(changes).hasSize(3);
+
+    wrongPasswords.add("beta");
+    look();
+    look();
+    look();
+    assertThat(told)
+        .singleElement()
+        .satisfies(event -> {
+          assertThat(event.type()).isEqualTo("cluster.readiness_changed");
+          assertThat(event.payload()).containsEntry("began", List.of("password-refused beta"));
+        });
+
+    wrongPasswords.clear();
+    look();
+    look();
+    assertThat(told.getLast().payload()).containsEntry("ended", List.of("password-refused beta"));
+  }
+
+  private void look() throws InterruptedException {
+    nanos += Duration.ofSeconds(30).toNanos();
+    watch.now(seen());
+  }
+
+  private static Node node(String name, int id) {
+    HostPort nobody = new HostPort("127.0.0.1", 1);
+    return new Node(
+        new NodeId(new UUID(2, id)), name, "eu", nobody, nobody, Promotion.ALLOWED, 0, false);
+  }
+
+  private ClusterObserved seen() {
+    Cluster cluster =
+        new Cluster(
+            new ClusterId(new UUID(1, 1)),
+            "orders",
+            Policy.DEFAULT,
+            nodes,
+            1,
+            nodes.getFirst().id(),
+            false,
+            1);
+    return Lookout.seen(cluster, diagnosed, this::observed);
+  }
+
+  private NodeObservations observed(Node node) {
+    NodeObservations none = NodeObservations.none(node);
+    if (unseen.contains(node.name())) {
+      return none;
+    }
+    return answering.contains(node.name())
+        ? Lookout.answered(node, Lookout.state(true))
+        : Lookout.refused(none);
+  }
+
+  @Override
+  public <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException {
+    asked.add(node.name());
+    patience.put(node.name(), timeout);
+    throw new SQLException("no", wrongPasswords.contains(node.name()) ? "28P01" : "08001");
+  }
+
+  @Override
+  public <T> T with(Node node, Duration timeout, Work<T> work) {
+    throw new AssertionError("the control connection is for those who act");
+  }
+
+  @Override
+  public Connection asReceiver(Node node) {
+    throw new UnsupportedOperationException("no server is changed");
+  }
+
+  @Override
+  public <T> T in(String database, Node node, Duration timeout, Work<T> work) {
+    return with(node, timeout, work);
+  }
+
+  @Override
+  public List<ClusterObserved> all() {
+    return List.of(seen());
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.EPOCH;
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos;
+  }
+
+  @Override
+  public void sleep(Duration duration) {
+    nanos += duration.toNanos();
+  }
+}

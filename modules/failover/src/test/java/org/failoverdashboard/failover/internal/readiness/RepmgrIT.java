@@ -1,0 +1,113 @@
+package org.failoverdashboard.failover.internal.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.failoverdashboard.core.readiness.Inspection.Fact;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.failoverdashboard.embedded.ChildProcess;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.embedded.PostgresSettings;
+import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Debian's repmgrd with a server of Debian's. */
+@Timeout(120)
+@Tag("slow")
+class RepmgrIT {
+  private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private Path directory;
+
+  /** Its manual gives it a database of its name, and lets people take another. */
+  @Test
+  void itIsRecognisedWhateverItsDatabaseIsCalled() throws Exception {
+    assumeTrue(
+        Files.exists(SERVER.resolve("lib/repmgr.so")), "apt-get install postgresql-15-repmgr");
+    PostgresSettings settings =
+        PostgresSettings.of("one", directory.resolve("one"), PortAllocator.shared().next(), "s3c")
+            .installedIn(SERVER)
+            .with(Map.of("shared_preload_libraries", "repmgr"));
+    try (PostgresServer server = new PostgresServer(settings, new SystemTime())) {
+      server.start();
+      try (Connection connection = server.connect("postgres");
+          Statement statement = connection.createStatement()) {
+        statement.execute("create database ops");
+      }
+      Path file = directory.resolve("repmgr.conf");
+      Files.writeString(
+          file,
+          """
+          node_id=1
+          node_name='one'
+          conninfo='host=127.0.0.1 port=%d user=postgres password=s3c dbname=ops'
+          data_directory='%s'
+          pg_bindir='%s'
+          failover=automatic
+          promote_command='true'
+          follow_command='true'
+          """
+              .formatted(server.port(), server.dataDirectory(), SERVER.resolve("bin")));
+      ChildProcess registering = run("repmgr", "-f", file.toString(), "primary", "register");
+      assertThat(registering.awaitExit(PATIENCE)).isTrue();
+      assertThat(registering.exitCode()).as(registering.logTail()).isZero();
+      assertThat(managers(server)).isEmpty();
+
+      ChildProcess repmgrd =
+          run("repmgrd", "-f", file.toString(), "--daemonize=false", "--no-pid-file");
+      try {
+        long end = System.nanoTime() + PATIENCE.toNanos();
+        while (managers(server).isEmpty() && System.nanoTime() - end < 0) {
+          Thread.sleep(50);
+        }
+        assertThat(managers(server)).as(repmgrd.logTail()).containsExactly("repmgrd");
+      } finally {
+        repmgrd.killTree();
+      }
+    }
+  }
+
+  private ChildProcess run(String program, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("/usr/bin/" + program));
+    command.addAll(List.of(arguments));
+    Map<String, String> environment = Map.of("LC_ALL", "C.UTF-8", "PATH", "/usr/bin:/bin");
+    return ChildProcess.start(
+        RunAs.detect(), command, environment, directory, directory.resolve(program + ".log"));
+  }
+
+  private static List<String> managers(PostgresServer server) throws SQLException {
+    Node node =
+        new Node(
+            new NodeId(new UUID(0, 1)),
+            "one",
+            "here",
+            server.address(),
+            server.address(),
+            Promotion.ALLOWED,
+            0,
+            false);
+    try (Connection connection = server.connect("postgres")) {
+      return ReadinessQuestions.ask(connection, node).all(Kind.MANAGER).map(Fact::name).toList();
+    }
+  }
+}

@@ -1,0 +1,335 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.failover.internal.LabServers.ask;
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.failover.internal.PassingTime;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.NodeConnections;
+import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.Promotion;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What is told of an old primary that stays up beside the new one. */
+@Tag("slow")
+final class FenceKeeperIT extends OldPrimary {
+  private static final Path BEFORE_16 = Path.of("/usr/lib/postgresql/15");
+
+  private final AtomicBoolean leads = new AtomicBoolean(true);
+  private final PassingTime clock = new PassingTime();
+
+  /** It waits within the statement, whose timeout ends that with a warning and success. */
+  @Test
+  void aTimeoutDoesNotAcknowledgeWhatWasPreparedBefore() throws Exception {
+    acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
+    servers.retire(node(old));
+    List<DomainEvent> told = new ArrayList<>();
+    FenceKeeper keeper = keeper(new ArrayList<>(), told);
+    keeper.tend();
+    Properties patient = new Properties();
+    patient.setProperty("socketTimeout", "10");
+    try (Connection client = connect("plain", patient);
+        Statement statement = client.createStatement();
+        ExecutorService keeping = Executors.newVirtualThreadPerTaskExecutor()) {
+      statement.execute("set statement_timeout = '3s'");
+      AtomicBoolean over = new AtomicBoolean();
+      Future<?> tended =
+          keeping.submit(() -> {
+            while (!over.get()) {
+              time.sleep(Duration.ofMillis(500));
+              keeper.tend();
+            }
+            return null;
+          });
+      try {
+        assertThatThrownBy(() -> statement.execute("commit prepared 'x'"))
+            .isInstanceOf(SQLException.class);
+      } finally {
+        over.set(true);
+      }
+      tended.get();
+    }
+    keeper.tend();
+    assertThat(told)
+        .singleElement()
+        .satisfies(event ->
+            assertThat(event.reason()).contains("somebody writes there beside next", "plain ("));
+  }
+
+  /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
+  @Test
+  void theTimeoutOfARoleAcknowledgesNothingThatWasPreparedBefore() throws Exception {
+    acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'y'");
+    execute(old, "alter role plain set statement_timeout = '100ms'");
+    servers.retire(node(old));
+    Properties patient = new Properties();
+    patient.setProperty("socketTimeout", "2");
+    try (Connection client = connect("plain", patient);
+        Statement statement = client.createStatement()) {
+      assertThatThrownBy(() -> statement.execute("commit prepared 'y'"))
+          .isInstanceOf(SQLException.class);
+    }
+  }
+
+  /** The page would say that a write that insists is not acknowledged. */
+  @Test
+  void aFencedServerThatAcknowledgedSomebodyIsShownAndToldAsSuch() throws Exception {
+    servers.retire(node(old));
+    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
+    List<DomainEvent> told = new ArrayList<>();
+    FenceKeeper keeper = keeper(shown, told);
+    while (shown.isEmpty()) {
+      keeper.tend();
+    }
+    assertThat(shown).containsExactly(new WriteCheck.Fenced(true, ""));
+
+    assertThat(insists("insert into t values (1)")).isTrue();
+    keeper.tend();
+
+    assertThat(shown.getLast())
+        .isInstanceOfSatisfying(
+            WriteCheck.Fenced.class, fenced -> assertThat(fenced.held()).isFalse());
+    assertThat(told)
+        .singleElement()
+        .satisfies(event ->
+            assertThat(event.reason())
+                .contains(
+                    "somebody was acknowledged there beside next", "What he writes there is lost"));
+
+    leads.set(false);
+    keeper.tend();
+
+    assertThat(shown.getLast()).as("the next leader looks after it").isNull();
+  }
+
+  /** It takes up no setting during a hurried checkpoint, and commits wait only once it has. */
+  @Test
+  void aFenceThatHoldsOnlyOnceTheCheckpointerHasTimeIsShownAsHolding() throws Exception {
+    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
+    List<DomainEvent> told = new ArrayList<>();
+    FenceKeeper keeper = keeper(shown, told);
+    ProcessHandle checkpointer =
+        ProcessHandle.of(
+                Long.parseLong(
+                    ask(
+                        old,
+                        "select pid from pg_stat_activity where backend_type = 'checkpointer'")))
+            .orElseThrow();
+    Signal.STOP.sendTo(checkpointer);
+    try {
+      servers.fence(node(old));
+      while (shown.isEmpty()) {
+        keeper.tend();
+      }
+      assertThat(shown).containsExactly(new WriteCheck.Fenced(false, ""));
+    } finally {
+      Signal.CONT.sendTo(checkpointer);
+    }
+
+    while (!new WriteCheck.Fenced(true, "").equals(shown.getLast())) {
+      clock.sleep(Duration.ofMinutes(1));
+      keeper.tend();
+    }
+
+    assertThat(told).noneMatch(event -> event.reason().contains("acknowledged"));
+  }
+
+  /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
+  @Test
+  void aSingleCommitThatMayHaveBeenAutovacuumsIsToldAsSuch() throws Exception {
+    assumeTrue(Files.exists(BEFORE_16), "apt-get install postgresql-15");
+    replaceBy(BEFORE_16);
+    servers.retire(node(old));
+    List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
+    List<DomainEvent> told = new ArrayList<>();
+    FenceKeeper keeper = keeper(shown, told);
+    while (shown.isEmpty()) {
+      keeper.tend();
+    }
+    try (Connection bystander = connect("plain")) {
+      assertThat(insists("insert into t values (1)")).isTrue();
+      keeper.tend();
+      assertThat(told)
+          .singleElement()
+          .satisfies(event ->
+              assertThat(event.reason()).contains("perhaps somebody was acknowledged there"));
+      assertThat(bystander.isValid(5)).isTrue();
+
+      assertThat(insists("insert into t values (2)")).isTrue();
+      keeper.tend();
+      assertThat(told).hasSize(2);
+      assertThat(told.getLast().reason()).contains("and somebody was acknowledged there");
+      assertThat(bystander.isValid(5)).isFalse();
+    }
+  }
+
+  /** One that is far away, or hangs, would leave the writers on all others alone meanwhile. */
+  @Test
+  void oldPrimariesOfAllClustersAreLookedAtTogether() throws Exception {
+    CyclicBarrier together = new CyclicBarrier(2);
+    List<String> met = new CopyOnWriteArrayList<>();
+    try (LabServers.Connections meeting =
+        new LabServers.Connections(cluster.observer().user(), cluster.observer().password()) {
+          @Override
+          public <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException {
+            try {
+              together.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            } catch (InterruptedException | BrokenBarrierException | TimeoutException alone) {
+              throw new SQLException(alone);
+            }
+            met.add(node.name());
+            return super.with(node, timeout, work);
+          }
+        }) {
+      keeper(
+              meeting,
+              List.of(beside(named("slow"), 1), beside(named("quick"), 1)),
+              new ArrayList<>(),
+              new ArrayList<>())
+          .tend();
+    }
+
+    assertThat(met).containsExactlyInAnyOrder("slow", "quick");
+  }
+
+  /** Two that were promoted one after the other from the first timeline both began the second. */
+  @Test
+  void anOldPrimaryOnATimelineOfTheSameNumberIsLookedAfter() throws Exception {
+    servers.retire(node(old));
+    List<DomainEvent> told = new ArrayList<>();
+    FenceKeeper keeper =
+        keeper(connections, List.of(beside(node(old), 2)), new ArrayList<>(), told);
+    keeper.tend();
+
+    assertThat(insists("insert into t values (1)")).isTrue();
+    keeper.tend();
+
+    assertThat(told)
+        .singleElement()
+        .satisfies(event -> assertThat(event.reason()).contains("What he writes there is lost"));
+  }
+
+  private FenceKeeper keeper(List<WriteCheck.@Nullable Result> shown, List<DomainEvent> told) {
+    return keeper(connections, List.of(beside(node(old), 1)), shown, told);
+  }
+
+  private Node named(String name) {
+    return new Node(
+        new NodeId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))),
+        name,
+        "there",
+        old.address(),
+        old.address(),
+        Promotion.ALLOWED,
+        0,
+        false);
+  }
+
+  /** A cluster whose primary is on the second timeline, and an old one that stands fenced. */
+  private ClusterObserved beside(Node fenced, int timeline) {
+    Node next = named("next");
+    Cluster cluster =
+        new Cluster(
+            new ClusterId(fenced.id().value()),
+            "orders",
+            Policy.DEFAULT,
+            List.of(fenced, next),
+            2,
+            next.id(),
+            false,
+            1);
+    return Lookout.seen(
+        cluster,
+        Diagnosis.Kind.HEALTHY,
+        node ->
+            Lookout.answered(
+                node,
+                node.equals(next)
+                    ? Lookout.state(false, 2, new Lsn(100), null, false)
+                    : Lookout.state(false, timeline, new Lsn(100), null, true)));
+  }
+
+  private FenceKeeper keeper(
+      NodeConnections connections,
+      List<ClusterObserved> seen,
+      List<WriteCheck.@Nullable Result> shown,
+      List<DomainEvent> told) {
+    Lookout here =
+        new Lookout() {
+          @Override
+          public List<ClusterObserved> all() {
+            return seen;
+          }
+
+          @Override
+          public boolean leading() {
+            return leads.get();
+          }
+
+          @Override
+          public void checked(ClusterId id, NodeId node, @Nullable WriteCheck check) {
+            shown.add(check == null ? null : check.result());
+          }
+        };
+    return new FenceKeeper(
+        new Fence(new NodeSql(connections, node -> false)),
+        new Senders(connections, Thread.ofVirtual().factory()),
+        here,
+        here,
+        new VirtualTogether(Thread.ofVirtual().factory()),
+        new Preflight() {
+          @Override
+          public Readiness lately(ClusterId id) {
+            return new Readiness(Instant.EPOCH, 0, "next", false, List.of());
+          }
+
+          @Override
+          public Readiness now(ClusterObserved observed) {
+            throw new AssertionError("nobody ordered anything");
+          }
+        },
+        new Journal(told::add, () -> new UUID(0, 7), time),
+        clock);
+  }
+}

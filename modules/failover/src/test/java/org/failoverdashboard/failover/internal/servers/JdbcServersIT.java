@@ -1,0 +1,590 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.failover.internal.LabServers.ask;
+import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.node;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.failoverdashboard.core.api.Reading;
+import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.plan.RecoveryException;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Servers;
+import org.failoverdashboard.core.plan.Servers.Promoted;
+import org.failoverdashboard.core.supervise.Sightings;
+import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.Recovery;
+import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The steps of a failover on real servers. */
+@Timeout(120)
+@Tag("slow")
+final class JdbcServersIT {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final ClusterId ORDERS = new ClusterId(new UUID(0, 1));
+
+  private final Time time = new SystemTime();
+
+  @TempDir private Path directory;
+  private LabCluster cluster;
+  private LabServers.Connections connections;
+  private LabNode old;
+  private LabNode chosen;
+  private LabNode other;
+  private Receivers receivers;
+  private JdbcServers servers;
+
+  @BeforeEach
+  void start() {
+    cluster =
+        LabCluster.start(
+            LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
+    old = cluster.nodes().get(0);
+    chosen = cluster.nodes().get(1);
+    other = cluster.nodes().get(2);
+    connections =
+        new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
+    servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    receivers = servers.receivers();
+  }
+
+  @AfterEach
+  void end() throws SQLException {
+    connections.close();
+    cluster.close();
+  }
+
+  @Test
+  void aCutStandbyReceivesNothingMoreAndTellsWhereItStands() throws Exception {
+    Servers.Upstream found = receivers.upstream(node(chosen));
+    String upstream = found.connection();
+    assertThat(upstream).contains("application_name=" + chosen.name());
+    assertThat(found.database())
+        .isEqualTo(ask(old, "select system_identifier::text from pg_control_system()"));
+
+    Reading reading = receivers.cut(node(chosen), PATIENCE);
+
+    // A receiver that has just begun names the start of its segment, which replay is past.
+    String held = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text";
+    assertThat(reading.position()).isEqualTo(Lsn.parse(ask(chosen, "select " + held)));
+    assertThat(reading.timeline()).isEqualTo(1);
+    assertThat(receivers.upstream(node(chosen)).connection()).isEmpty();
+    assertThat(ask(chosen, "select count(*) from pg_stat_wal_receiver")).isEqualTo("0");
+
+    receivers.restore(node(chosen), upstream);
+    assertThat(cluster.awaitStreaming(old)).isTrue();
+  }
+
+  /** As Patroni signs in, a moment after it was started; asked over a session from before. */
+  @Test
+  void whoElseFailsAStandbyOverIsToldWithWhatItStreamsFrom() throws Exception {
+    assertThat(receivers.upstream(node(chosen)).manager()).isEmpty();
+
+    try (Connection patroni = chosen.server().connect("postgres")) {
+      patroni.setClientInfo("ApplicationName", "Patroni heartbeat");
+      assertThat(receivers.upstream(node(chosen)).manager()).isEqualTo("Patroni");
+    }
+  }
+
+  /** What is changed in that file weeks later would have no effect otherwise. */
+  @Test
+  void anUpstreamThatAnotherFileGivesIsLeftToThatFile() throws Exception {
+    String upstream = ask(chosen, "show primary_conninfo");
+    Files.writeString(
+        Path.of(ask(chosen, "show config_file")),
+        "\nprimary_conninfo = '" + upstream.replace("'", "''") + "'\n",
+        StandardOpenOption.APPEND);
+    execute(chosen, "alter system reset primary_conninfo", "select pg_reload_conf()");
+    Path written = Path.of(ask(chosen, "show data_directory")).resolve("postgresql.auto.conf");
+    String before = Files.readString(written);
+
+    receivers.cut(node(chosen), PATIENCE);
+    assertThat(Files.readString(written)).isNotEqualTo(before);
+    receivers.restore(node(chosen), upstream);
+
+    assertThat(Files.readString(written)).isEqualTo(before);
+    assertThat(cluster.awaitStreaming(old)).isTrue();
+  }
+
+  /** Before 17.10 and 18.4 a promotion waits for it until TCP gives the old primary up. */
+  @Test
+  void noPromotionWaitsForASlotSyncWorkerThatAsksAFrozenPrimary() throws Exception {
+    execute(old, "alter system set wal_level = logical");
+    old.server().restart();
+    execute(
+        old,
+        "select pg_create_physical_replication_slot('chosen')",
+        "select pg_create_logical_replication_slot('feed', 'pgoutput', false, false, true)");
+    String upstream = ask(chosen, "show primary_conninfo") + " dbname=postgres";
+    execute(
+        chosen,
+        "alter system set primary_conninfo = '" + upstream.replace("'", "''") + "'",
+        "alter system set primary_slot_name = 'chosen'",
+        "alter system set hot_standby_feedback = on",
+        "alter system set sync_replication_slots = on",
+        "alter system set wal_level = logical");
+    chosen.server().restart();
+    awaitAnswer(chosen, "select count(*) from pg_replication_slots where slot_name = 'feed'", "1");
+    old.server().pause();
+    awaitAnswer(
+        chosen,
+        "select max(wait_event) from pg_stat_activity where backend_type = 'slotsync worker'",
+        "LibpqwalreceiverReceive");
+
+    receivers.cut(node(chosen), PATIENCE);
+    servers.promote(node(chosen), Duration.ofSeconds(5));
+
+    assertThat(chosen.isPrimary()).isTrue();
+  }
+
+  /** ALTER SYSTEM changes nothing there: it would go on confirming what the old primary writes. */
+  @Test
+  void whoseUpstreamComesFromTheCommandLineIsNotCut() throws Exception {
+    String upstream = ask(chosen, "show primary_conninfo");
+    chosen.server().stop(StopMode.FAST);
+    chosen.server().start("-c", "primary_conninfo=" + upstream);
+
+    assertThatThrownBy(() -> receivers.upstream(node(chosen)))
+        .hasMessageContaining("comes from the command that starts it")
+        .hasMessageNotContaining(upstream);
+  }
+
+  /** It could not be turned towards a new primary, and would stay cut. */
+  @Test
+  void whoseUpstreamCannotBeReadIsNotCut() throws Exception {
+    execute(chosen, "alter system set primary_conninfo = 'host'", "select pg_reload_conf()");
+    awaitSetting(chosen, "primary_conninfo", "host");
+
+    assertThatThrownBy(() -> receivers.upstream(node(chosen)))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("cannot be read");
+  }
+
+  @Test
+  void aCutOneIsPromotedAndTheOtherFollowsIt() throws Exception {
+    Promoted promoted = replaceThePrimary();
+
+    assertThat(promoted.timeline()).isEqualTo(2);
+    assertThat(chosen.isPrimary()).isTrue();
+    assertThat(other.streamsFrom(chosen)).isTrue();
+  }
+
+  /** An old primary that came back meanwhile is fenced once nothing else is under way. */
+  @Test
+  void whoIsNoStandbyAnyMoreIsNotWaitedFor() throws Exception {
+    String upstream = receivers.upstream(node(other)).connection();
+
+    assertThatThrownBy(
+            () -> receivers.follow(node(old), upstream, node(chosen), 1, Duration.ofMinutes(20)))
+        .hasMessage(old.name() + " is not a standby any more");
+  }
+
+  /** Its control file names the timeline before until the next restart point. */
+  @Test
+  void whoHasJustFollowedTellsTheNewTimelineOnceItIsCutAgain() throws Exception {
+    replaceThePrimary();
+    execute(chosen, "create table written_on_the_new_timeline ()");
+
+    Reading reading = receivers.cut(node(other), PATIENCE);
+
+    assertThat(reading.timeline()).isEqualTo(2);
+  }
+
+  /** As a host that went down in the middle of its promotion leaves it. */
+  @Test
+  void aWalFileOfATimelineWithoutItsHistoryProvesNothing() throws Exception {
+    Path wal = chosen.server().dataDirectory().resolve("pg_wal");
+    String file = ask(old, "select pg_walfile_name(pg_current_wal_lsn())");
+    Files.copy(wal.resolve(file), wal.resolve("00000002" + file.substring(8)));
+
+    assertThat(receivers.cut(node(chosen), PATIENCE).timeline()).isEqualTo(1);
+  }
+
+  @Test
+  void whatIsReplayedMayEndAWaitAndNotTheQuestion() throws Exception {
+    String conflict = "do $$ begin raise serialization_failure; end $$";
+    try (Connection connection = chosen.server().connect("postgres")) {
+      assertThat(
+              NodeSql.<Integer>roundTripWaiting(
+                  connection, row -> row.getInt(1), List.of(), conflict, "select 1"))
+          .isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aWaitEndsAlsoWhereEachLookTakesLong() throws Exception {
+    String wait = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
+    try (Connection connection = chosen.server().connect("postgres")) {
+      connection.createStatement().execute("set statement_timeout = '10s'");
+
+      assertThat(
+              NodeSql.<Integer>roundTripWaiting(
+                  connection, row -> row.getInt(1), List.of(), wait, "select 1"))
+          .isEqualTo(1);
+    }
+  }
+
+  /** It has confirmed more than it shows, until it has replayed that. */
+  @Test
+  void aRestartedStandbyIsNotReadBeforeItHasReplayedItsOwnWal() throws Exception {
+    execute(chosen, "alter system set recovery_min_apply_delay = '10min'");
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "recovery_min_apply_delay", "10min");
+    execute(old, "create table confirmed ()");
+    Lsn confirmed = Lsn.parse(ask(old, "select pg_current_wal_flush_lsn()"));
+    old.server().killHost();
+    chosen.server().stop(StopMode.FAST);
+    chosen.server().start();
+
+    Reading replaying = receivers.cut(node(chosen), Duration.ofSeconds(1));
+    assertThat(replaying.extent()).isEqualTo(Reading.Extent.REPLAYING);
+    assertThat(replaying.position()).isLessThan(confirmed);
+    assertThat(replaying.heldUpBy()).contains("10min");
+
+    execute(chosen, "alter system reset recovery_min_apply_delay");
+    Reading through = receivers.cut(node(chosen), PATIENCE);
+    assertThat(through.whole()).isTrue();
+    assertThat(through.position()).isGreaterThanOrEqualTo(confirmed);
+  }
+
+  /** Its disk lost the end of it, say: what is missing may have been acknowledged. */
+  @ParameterizedTest
+  @CsvSource({"F/0, 0/0", "0/0, F/0"})
+  void whoHoldsLessThanItOnceToldIsNotReadAsAWhole(String toldUs, String toldItsPrimary)
+      throws Exception {
+    Lsn confirmed = Lsn.parse(toldItsPrimary);
+    ServerState.Sender sender =
+        new ServerState.Sender(
+            chosen.name(), "streaming", "sync", confirmed, confirmed, confirmed, confirmed, null);
+    Node primary = node(old);
+    List<Node> nodes = List.of(primary, node(chosen));
+    Cluster orders =
+        new Cluster(ORDERS, "orders", Policy.DEFAULT, nodes, 1, primary.id(), false, 1);
+    ClusterObserved seen =
+        Lookout.seen(
+            orders,
+            Diagnosis.Kind.UNKNOWN,
+            node ->
+                Lookout.answered(
+                    node,
+                    node.equals(primary)
+                        ? state(false, confirmed, List.of(sender))
+                        : state(true, Lsn.parse(toldUs), List.of())));
+    Lookout watching = () -> List.of(seen);
+    JdbcServers servers =
+        new JdbcServers(
+            connections,
+            new Sightings(watching, ORDERS),
+            new Senders(connections, Thread.ofVirtual().factory()),
+            time);
+
+    assertThat(servers.cut(node(chosen), PATIENCE).extent())
+        .isEqualTo(Reading.Extent.LESS_THAN_BEFORE);
+  }
+
+  private static ServerState state(boolean standby, Lsn held, List<ServerState.Sender> senders) {
+    return new ServerState(
+        standby,
+        1,
+        held,
+        held,
+        null,
+        senders,
+        false,
+        "",
+        "on",
+        false,
+        true,
+        "db",
+        180_006,
+        Instant.EPOCH,
+        Instant.EPOCH,
+        Duration.ZERO,
+        null,
+        standby ? new Recovery(true, held, null) : null,
+        null,
+        null);
+  }
+
+  /** Its receiver goes on until the delay is over: nobody waits for that. */
+  @Test
+  void aStandbyThatSleepsTellsWhomItStillReceivesFrom() throws Exception {
+    execute(other, "alter system set recovery_min_apply_delay = '1h'");
+    execute(other, "select pg_reload_conf()");
+    awaitSetting(other, "recovery_min_apply_delay", "1h");
+    execute(old, "create table replayed_later ()");
+    awaitAnswer(other, "select %s like '%%Delay'".formatted(Recovery.STARTUP), "t");
+
+    Reading sleeping = receivers.cut(node(other), Duration.ofMinutes(30));
+
+    assertThat(sleeping.receivesFrom()).isEqualTo(node(old).replicationAddress());
+    assertThat(sleeping.heldUpBy()).contains("1h");
+  }
+
+  /** Nor is it waited for, but its sender can be ended. */
+  @Test
+  void aPausedStandbyReceivesNothingMoreOnceItsSenderHasEnded() throws Exception {
+    execute(other, "select pg_wal_replay_pause()");
+    awaitAnswer(other, "select %s like '%%/RecoveryPause'".formatted(Recovery.STARTUP), "t");
+    Reading paused = receivers.cut(node(other), Duration.ofMinutes(30));
+    assertThat(paused.receivesFrom()).isEqualTo(node(old).replicationAddress());
+    String senders = "select string_agg(application_name, ',') from pg_stat_replication";
+
+    assertThat(receivers.endSenders(node(old), List.of(other.name()))).isEqualTo(1);
+
+    assertThat(ask(old, senders)).isEqualTo(chosen.name());
+    awaitAnswer(other, "select count(*) from pg_stat_wal_receiver", "0");
+    assertThat(receivers.endSenders(node(old), List.of(other.name()))).isZero();
+  }
+
+  /** With track_activities off no session says that it is in a transaction. */
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void aPromotionEndsTheSessionsThatItsReplayWaitsFor(String tracked) throws Exception {
+    execute(chosen, "alter system set track_activities = " + tracked);
+    execute(chosen, "alter system set max_standby_streaming_delay = -1");
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "max_standby_streaming_delay", "-1");
+    execute(old, "create table seen as select 1 as i");
+    awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
+    try (Connection report = chosen.server().connect("postgres")) {
+      report.setAutoCommit(false);
+      report.createStatement().execute("select * from seen");
+      execute(old, "drop table seen");
+      old.server().killHost();
+      receivers.cut(node(chosen), PATIENCE);
+
+      servers.promote(node(chosen), Duration.ofSeconds(5));
+
+      assertThat(report.isValid(5)).isFalse();
+    }
+  }
+
+  /** It starts a receiver only once it has replayed what it holds. */
+  @Test
+  void aFollowerEndsTheSessionsThatItsReplayWaitsForOnceACommitWaitsForIt() throws Exception {
+    execute(other, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
+    awaitSetting(other, "max_standby_streaming_delay", "-1");
+    execute(old, "create table seen as select 1 as i");
+    awaitAnswer(other, "select count(*) from pg_class where relname = 'seen'", "1");
+    String upstream = receivers.upstream(node(other)).connection();
+    try (Connection report = other.server().connect("postgres");
+        ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+      report.setAutoCommit(false);
+      report.createStatement().execute("select * from seen");
+      execute(old, "drop table seen");
+      awaitAnswer(other, "select %s ~ '%s'".formatted(Recovery.STARTUP, Recovery.CONFLICT), "t");
+      old.server().killHost();
+      receivers.cut(node(chosen), PATIENCE);
+      receivers.cut(node(other), PATIENCE);
+      servers.promote(node(chosen), PATIENCE);
+
+      assertThatThrownBy(() -> follow(upstream, Duration.ofSeconds(2)))
+          .hasMessageContaining("does not stream");
+      assertThat(report.isValid(5)).isTrue();
+
+      Future<Servers.Proof> commit =
+          clients.submit(() -> servers.prove(node(chosen), true, PATIENCE));
+      follow(upstream, Duration.ofSeconds(10));
+      assertThat(commit.get()).isEqualTo(Servers.Proof.ACKNOWLEDGED);
+      assertThat(report.isValid(5)).isFalse();
+    }
+  }
+
+  private void follow(String upstream, Duration patience) throws Exception {
+    receivers.follow(node(other), upstream, node(chosen), 1, patience);
+  }
+
+  @Test
+  void whatItsArchiveDoesNotSendKeepsAStandbyInRecovery() throws Exception {
+    execute(chosen, "alter system set restore_command = 'sleep 2; false'");
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "restore_command", "sleep 2; false");
+    old.server().killHost();
+
+    Reading reading = servers.cut(node(chosen), PATIENCE);
+    assertThat(reading.whole()).isTrue();
+    assertThat(reading.heldUpBy()).isEqualTo("its restore_command is running");
+    assertThat(servers.cut(node(other), PATIENCE).heldUpBy()).isNull();
+
+    assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
+        .isInstanceOf(RecoveryException.class)
+        .hasMessageEndingWith("its restore_command is running");
+    assertThat(servers.fenceInRecovery(node(chosen))).isTrue();
+    awaitAnswer(chosen, "select pg_is_in_recovery()", "f");
+    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("on");
+    assertThat(servers.fenceInRecovery(node(chosen))).isFalse();
+  }
+
+  /** PostgreSQL has switched the timeline by then (xlog.c, {@code StartupXLOG}). */
+  @Test
+  void whomItsRecoveryEndCommandHoldsUpIsOnTheNextTimelineAndInRecovery() throws Exception {
+    execute(chosen, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
+    awaitSetting(chosen, "recovery_end_command", "sleep 5");
+    old.server().killHost();
+    servers.cut(node(chosen), PATIENCE);
+
+    assertThatThrownBy(() -> servers.promote(node(chosen), Duration.ofSeconds(1)))
+        .isInstanceOf(RecoveryException.class)
+        .hasMessageEndingWith("its recovery_end_command is running");
+    assertThat(servers.cut(node(chosen), PATIENCE).timeline()).isEqualTo(2);
+    assertThat(servers.fenceInRecovery(node(chosen))).isTrue();
+
+    awaitAnswer(chosen, "select pg_is_in_recovery()", "f");
+    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("on");
+  }
+
+  private Promoted replaceThePrimary() throws Exception {
+    String upstream = receivers.upstream(node(other)).connection();
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+    receivers.cut(node(other), PATIENCE);
+    Promoted promoted = servers.promote(node(chosen), PATIENCE);
+    receivers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+    return promoted;
+  }
+
+  /**
+   * A server takes up a reload when it comes to it, each session by itself. The upstream is a path
+   * since a promotion waits for a receiver that waits for a name's resolution.
+   */
+  @Test
+  void whoWasCutIsPromotedAlthoughItsSessionHasNotHeardOfThatYet() throws Exception {
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+    execute(chosen, "alter system set primary_conninfo = 'host=/nowhere'");
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "primary_conninfo", "host=/nowhere");
+    execute(chosen, "alter system set primary_conninfo = ''");
+
+    servers.promote(node(chosen), PATIENCE);
+
+    assertThat(chosen.isPrimary()).isTrue();
+  }
+
+  private void awaitSetting(LabNode node, String name, String value) throws SQLException {
+    awaitAnswer(node, "show " + name, value);
+  }
+
+  @Test
+  void promotingAgainChangesNothing() throws Exception {
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+    Promoted first = servers.promote(node(chosen), PATIENCE);
+
+    Promoted again = servers.promote(node(chosen), PATIENCE);
+
+    assertThat(again.timeline()).isEqualTo(first.timeline());
+  }
+
+  @Test
+  void whoHasAnUpstreamAgainIsNotPromoted() throws Exception {
+    assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("has an upstream again");
+    assertThat(chosen.isPrimary()).isFalse();
+  }
+
+  @Test
+  void whoWasFencedInAnEarlierLifeTakesWritesOncePromoted() throws Exception {
+    execute(chosen, "alter system set default_transaction_read_only = on");
+    execute(chosen, "select pg_reload_conf()");
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+
+    servers.promote(node(chosen), PATIENCE);
+
+    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
+  }
+
+  /** Its clients were helped by hand, and no commit would ever be acknowledged. */
+  @Test
+  void alsoWhereOnlyHalfOfTheFenceIsLeft() throws Exception {
+    String nobody = WaitForNobody.insteadOf("", null, OptionalLong.empty());
+    execute(chosen, "alter system set synchronous_standby_names = '" + nobody + "'");
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "synchronous_standby_names", nobody);
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+
+    servers.promote(node(chosen), PATIENCE);
+
+    awaitSetting(chosen, "synchronous_standby_names", "");
+  }
+
+  /** To the program's own sessions it looks as if it were not fenced. */
+  @Test
+  void alsoWhereTheProgramsRoleIsReadWriteByASettingOfItsOwn() throws Exception {
+    execute(old, "alter role failover set default_transaction_read_only = off");
+    awaitAnswer(chosen, "select count(*) from pg_db_role_setting", "1");
+
+    whoWasFencedInAnEarlierLifeTakesWritesOncePromoted();
+  }
+
+  /** Whoever makes a standby's sessions read-only by its file does not think of its promotion. */
+  @Test
+  void whoIsReadOnlyByItsFileTakesWritesOncePromoted() throws Exception {
+    Path file = chosen.server().dataDirectory().resolve("postgresql.conf");
+    Files.writeString(file, "\ndefault_transaction_read_only = on\n", StandardOpenOption.APPEND);
+    execute(chosen, "select pg_reload_conf()");
+    awaitSetting(chosen, "default_transaction_read_only", "on");
+    old.server().killHost();
+    receivers.cut(node(chosen), PATIENCE);
+
+    servers.promote(node(chosen), PATIENCE);
+
+    assertThat(ask(chosen, "show default_transaction_read_only")).isEqualTo("off");
+  }
+
+  @Test
+  void worksWhereNobodyCanWaitOnTheServer() throws Exception {
+    execute(old, "drop extension plpgsql");
+    assertThat(cluster.awaitStreaming(old)).isTrue();
+    old.server().stop(StopMode.FAST);
+
+    receivers.cut(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
+
+    assertThat(chosen.isPrimary()).isTrue();
+    assertThat(ask(chosen, "select count(*) from pg_language where lanname = 'plpgsql'"))
+        .isEqualTo("0");
+  }
+}

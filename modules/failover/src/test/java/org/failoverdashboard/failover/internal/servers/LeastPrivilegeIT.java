@@ -1,0 +1,324 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.failover.internal.LabServers.ask;
+import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.failover.internal.LabServers.node;
+
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.core.api.Reading;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Servers.Promoted;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Every step on real servers by a user who has nothing but the roles of docs/roles.sql. */
+@Timeout(120)
+@Tag("slow")
+final class LeastPrivilegeIT {
+  private static final Path SCRIPT = Path.of("../../docs/roles.sql");
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  private final Time time = new SystemTime();
+  private final List<LabServers.Connections> opened = new ArrayList<>();
+
+  @TempDir private Path directory;
+  private LabCluster cluster;
+  private LabNode old;
+  private LabNode chosen;
+  private LabNode other;
+
+  @BeforeEach
+  void start() throws Exception {
+    cluster =
+        LabCluster.start(
+            LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
+    old = cluster.nodes().get(0);
+    chosen = cluster.nodes().get(1);
+    other = cluster.nodes().get(2);
+    execute(
+        old,
+        Files.readString(SCRIPT),
+        "create role watcher login password 'w'",
+        "grant failover_watch to watcher",
+        "create role actor login password 'a'",
+        "grant failover_act to actor");
+    for (LabNode standby : new LabNode[] {chosen, other}) {
+      awaitRole(standby);
+    }
+  }
+
+  @AfterEach
+  void end() throws SQLException {
+    for (LabServers.Connections each : opened) {
+      each.close();
+    }
+    cluster.close();
+  }
+
+  @Test
+  void aSwitchoverIsCarriedOut() throws Exception {
+    JdbcServers servers = serversOf("actor", "a");
+    String upstream = servers.upstream(node(other)).connection();
+
+    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
+    servers.catchUp(node(chosen), end, PATIENCE);
+    servers.cut(node(chosen), PATIENCE);
+    Promoted promoted = servers.promote(node(chosen), PATIENCE);
+    servers.prove(node(chosen), false, PATIENCE);
+    servers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+
+    assertThat(promoted.timeline()).isEqualTo(2);
+    assertThat(other.streamsFrom(chosen)).isTrue();
+    assertThat(ask(old, "show default_transaction_read_only")).isEqualTo("on");
+  }
+
+  /** He is acknowledged, and the new primary would lack his row. */
+  @Test
+  void whoInsistsAndWaitsForNobodyIsNoticedBeforeThePromotion() throws Exception {
+    execute(old, "create table seen (i int)", "grant all on seen to watcher");
+    JdbcServers servers = serversOf("actor", "a");
+    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
+    try (Connection insisting =
+        connect(
+            old.address()
+                + "/postgres?options=-c%20default_transaction_read_only=off%20-c%20synchronous_commit=off",
+            "watcher",
+            "w")) {
+      assertThat(insisting.createStatement().executeUpdate("insert into seen values (1)"))
+          .isEqualTo(1);
+      servers.catchUp(node(chosen), end, PATIENCE);
+
+      assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
+          .isInstanceOf(ServerException.class)
+          .hasMessageContaining("somebody goes on writing on " + old.name())
+          .hasMessageContaining("watcher");
+    }
+  }
+
+  /** Another observer took the switchover for abandoned while this one's host stood still. */
+  @Test
+  void aPrimaryThatWasGivenItsWritersBackStopsThePromotion() throws Exception {
+    JdbcServers servers = serversOf("actor", "a");
+    Lsn end = servers.quiesce(node(old), 1, PATIENCE);
+    servers.catchUp(node(chosen), end, PATIENCE);
+    serversOf("actor", "a").release(node(old), 1);
+
+    assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("its writers were given back");
+  }
+
+  /** Versions from 18 on show a session before its client has said who it is. */
+  @Test
+  void aClientThatIsStillSigningInStopsNoSwitchover() throws Exception {
+    try (Socket _ = signingIn(old)) {
+      assertThat(serversOf("actor", "a").quiesce(node(old), 1, PATIENCE)).isNotNull();
+    }
+  }
+
+  /** It is in a transaction as well, and whoever tries to end it ends nobody after it. */
+  @Test
+  void norDoesItKeepAPromotionFromEndingWhomReplayWaitsFor() throws Exception {
+    execute(chosen, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
+    execute(old, "create table seen (i int); grant select on seen to watcher");
+    awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
+    JdbcServers servers = serversOf("actor", "a");
+    try (Socket _ = signingIn(chosen);
+        Connection report = connect(chosen, "watcher", "w")) {
+      report.setAutoCommit(false);
+      report.createStatement().execute("select * from seen");
+      execute(old, "drop table seen");
+      old.server().killHost();
+      servers.cut(node(chosen), PATIENCE);
+
+      servers.promote(node(chosen), Duration.ofSeconds(5));
+
+      assertThat(report.isValid(5)).isFalse();
+    }
+  }
+
+  /** A client that was asked for its password, and has not answered yet. */
+  private static Socket signingIn(LabNode node) throws Exception {
+    Path rules = Path.of(ask(node, "show hba_file"));
+    Files.writeString(rules, "host all watcher all scram-sha-256\n" + Files.readString(rules));
+    execute(node, "select pg_reload_conf()");
+    Socket client = new Socket("127.0.0.1", node.server().port());
+    client.setSoTimeout((int) PATIENCE.toMillis());
+    byte[] who = "user\0watcher\0database\0postgres\0\0".getBytes(UTF_8);
+    client
+        .getOutputStream()
+        .write(
+            ByteBuffer.allocate(8 + who.length)
+                .putInt(8 + who.length)
+                .putInt(3 << 16)
+                .put(who)
+                .array());
+    assertThat(client.getInputStream().read()).as("asked for its password").isEqualTo('R');
+    return client;
+  }
+
+  /** By then it receives nothing any more, and nobody else would read where it stands. */
+  @Test
+  void whoMayNotListFilesReadsAStandbyAllTheSame() throws Exception {
+    execute(old, "revoke execute on function pg_ls_waldir() from pg_monitor");
+    awaitAnswer(chosen, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
+
+    Reading reading = serversOf("actor", "a").cut(node(chosen), PATIENCE);
+
+    assertThat(reading.timeline()).isEqualTo(1);
+    assertThat(reading.position()).isGreaterThan(Lsn.ZERO);
+  }
+
+  /** PostgreSQL lets nobody but superusers end a superuser's session. */
+  @Test
+  void superusersAloneKeepTheirSessionsOnAFencedServer() throws Exception {
+    JdbcServers servers = serversOf("actor", "a");
+    try (Connection owner = old.server().connect("postgres");
+        Connection client = connect(old, "watcher", "w")) {
+      assertThat(servers.fence(node(old))).isPositive();
+
+      assertThat(owner.isValid(5)).isTrue();
+      assertThat(client.isValid(5)).isFalse();
+    }
+    servers.unfence(node(old));
+    awaitSetting(old, "default_transaction_read_only", "off");
+  }
+
+  @Test
+  void slotsNeedReplication() throws Exception {
+    String create = "select pg_create_physical_replication_slot('kept', true)";
+    assertThatThrownBy(() -> by("actor", "a", create)).hasMessageContaining("replication slots");
+
+    execute(old, "alter role actor replication");
+
+    by("actor", "a", create);
+    assertThat(ask(old, "select count(*) from pg_replication_slots where slot_name = 'kept'"))
+        .isEqualTo("1");
+  }
+
+  /** Its clients, or other observers, have taken every other place on the new primary. */
+  @Test
+  void aSlotIsMadeWhereThereIsNoPlaceForAnotherSession() throws Exception {
+    execute(old, "alter role actor replication connection limit 1");
+    awaitAnswer(chosen, "select rolconnlimit from pg_roles where rolname = 'actor'", "1");
+
+    replaceThePrimaryOfASlot();
+
+    assertThat(ask(chosen, "select slot_name from pg_replication_slots where active"))
+        .isEqualTo("kept");
+  }
+
+  /** Commits would wait for a standby that waits for its slot. */
+  @Test
+  void whereNoSlotCanBeMadeTheStandbyStreamsWithoutOne() throws Exception {
+    replaceThePrimaryOfASlot();
+
+    assertThat(ask(other, "show primary_slot_name")).isEmpty();
+  }
+
+  private void replaceThePrimaryOfASlot() throws Exception {
+    execute(old, "select pg_create_physical_replication_slot('kept')");
+    execute(other, "alter system set primary_slot_name = 'kept'", "select pg_reload_conf()");
+    JdbcServers servers = serversOf("actor", "a");
+    String upstream = servers.upstream(node(other)).connection();
+    old.server().killHost();
+    servers.cut(node(other), PATIENCE);
+    servers.cut(node(chosen), PATIENCE);
+    servers.promote(node(chosen), PATIENCE);
+
+    servers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+
+    assertThat(other.streamsFrom(chosen)).isTrue();
+  }
+
+  @Test
+  void whoWatchesCannotAct() {
+    JdbcServers servers = serversOf("watcher", "w");
+
+    assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("permission denied");
+    assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("permission denied");
+    assertThatThrownBy(() -> servers.fence(node(old)))
+        .isInstanceOf(ServerException.class)
+        .hasMessageContaining("permission denied");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "alter system set shared_preload_libraries = 'evil'",
+        "alter system set archive_command = 'evil'",
+        "alter role postgres password 'taken'",
+        "create role another",
+        "create table public.anything (id int)",
+        "select pg_read_file('global/pg_filenode.map', 0, 10, true)",
+        "copy (select 1) to program 'true'",
+        "select count(*) from pg_authid"
+      })
+  void nothingElseIsAllowed(String command) {
+    assertThatThrownBy(() -> by("actor", "a", command)).hasMessageContaining("permission denied");
+  }
+
+  private JdbcServers serversOf(String user, String password) {
+    LabServers.Connections connections = new LabServers.Connections(user, password);
+    opened.add(connections);
+    return new JdbcServers(connections, node -> false, node -> 1, time);
+  }
+
+  private void by(String user, String password, String command) throws SQLException {
+    try (Connection connection = connect(old, user, password);
+        Statement statement = connection.createStatement()) {
+      statement.execute(command);
+    }
+  }
+
+  private static Connection connect(LabNode node, String user, String password)
+      throws SQLException {
+    return connect(node.address() + "/postgres", user, password);
+  }
+
+  private static Connection connect(String address, String user, String password)
+      throws SQLException {
+    return DriverManager.getConnection("jdbc:postgresql://" + address, user, password);
+  }
+
+  private void awaitRole(LabNode standby) throws SQLException {
+    awaitAnswer(
+        standby, "select count(*) from pg_roles where rolname in ('watcher', 'actor')", "2");
+    awaitAnswer(standby, "select pg_has_role('actor', 'failover_act', 'usage')", "t");
+  }
+
+  private void awaitSetting(LabNode node, String name, String value) throws SQLException {
+    awaitAnswer(node, "show " + name, value);
+  }
+}

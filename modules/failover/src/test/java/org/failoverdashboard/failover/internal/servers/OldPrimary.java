@@ -1,0 +1,116 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.Time;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real server, and whoever tries to write on it, whatever he was allowed. */
+@Timeout(120)
+abstract class OldPrimary {
+  static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /** What {@code ALTER SYSTEM} has written there. */
+  static final String WRITTEN =
+      """
+      select string_agg(name || '=' || setting, '; ' order by name) from pg_file_settings
+      where sourcefile like '%/postgresql.auto.conf'
+      """;
+
+  final Time time = new SystemTime();
+
+  @TempDir private Path directory;
+  LabCluster cluster;
+  LabServers.Connections connections;
+  JdbcServers servers;
+  LabNode old;
+
+  @BeforeEach
+  void start() throws SQLException {
+    start(LabSpec.asynchronous("orders", directory, "eu-west-1"));
+  }
+
+  /** Puts one of that installation in its place. */
+  void replaceBy(Path installed) throws SQLException {
+    end();
+    start(
+        LabSpec.asynchronous("orders", directory.resolve("other"), "eu-west-1")
+            .installedIn(installed));
+  }
+
+  private void start(LabSpec spec) throws SQLException {
+    cluster =
+        LabCluster.start(
+            spec.with(Map.of("max_prepared_transactions", "5", "wal_level", "logical")), time);
+    old = cluster.nodes().getFirst();
+    connections =
+        new LabServers.Connections(cluster.observer().user(), cluster.observer().password());
+    servers = new JdbcServers(connections, node -> false, node -> 1, time);
+    execute(
+        old,
+        "create table t (i int)",
+        "create role plain login password 'x'",
+        "create role app login password 'x'",
+        "create role bulk login password 'x'",
+        "grant all on t to plain, app, bulk",
+        "alter role app set default_transaction_read_only = off",
+        "alter role bulk set default_transaction_read_only = off",
+        "alter system set synchronous_commit = off",
+        "select pg_reload_conf()");
+  }
+
+  @AfterEach
+  void end() throws SQLException {
+    connections.close();
+    cluster.close();
+  }
+
+  boolean insists(String statement) throws SQLException {
+    Properties options = new Properties();
+    options.setProperty(
+        "options", "-c default_transaction_read_only=off -c synchronous_commit=off");
+    try (Connection connection = connect("plain", options)) {
+      return connection.createStatement().executeUpdate(statement) == 1;
+    }
+  }
+
+  boolean acknowledged(String user, String... statements) {
+    try (Connection connection = connect(user);
+        Statement statement = connection.createStatement()) {
+      for (String each : statements) {
+        statement.execute(each);
+      }
+      return statement.getWarnings() == null;
+    } catch (SQLException refusedOrSilent) {
+      return false;
+    }
+  }
+
+  Connection connect(String user) throws SQLException {
+    return connect(user, new Properties());
+  }
+
+  Connection connect(String user, Properties properties) throws SQLException {
+    properties.setProperty("user", user);
+    properties.setProperty("password", "x");
+    properties.putIfAbsent("socketTimeout", "2");
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + old.address() + "/postgres", properties);
+  }
+}

@@ -1,0 +1,140 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+class RejoinCommandTest {
+  @TempDir private Path directory;
+
+  private final Node old = node("old", 1);
+  private final Node primary = node("new", 2);
+  private final Cluster cluster =
+      new Cluster(
+          new ClusterId(new UUID(0, 9)),
+          "orders",
+          Policy.DEFAULT,
+          List.of(old, primary),
+          1,
+          primary.id(),
+          false,
+          0);
+
+  @Test
+  void theTemplatesWordsAreFilledInAndNotSplitAgain() {
+    RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
+
+    assertThat(command.words(cluster, old, primary, "pg_old"))
+        .containsExactly("ssh", "old.example", "rejoin", "new.example:5402");
+  }
+
+  @Test
+  void aNameThatAShellWouldReadOtherwiseIsNotHandedOn() {
+    RejoinCommand command = command("rejoin {application_name}");
+
+    assertThat(command.words(cluster, old, primary, "15/main"))
+        .containsExactly("rejoin", "15/main");
+    for (String name : new String[] {"db us", "$(id)", "a;b", "-x", "*", ""}) {
+      assertThat(command.words(cluster, old, primary, name)).containsExactly("rejoin", "old");
+    }
+  }
+
+  @Test
+  void noShellReadsTheWords() throws InterruptedException {
+    Result result = command("echo {cluster};id $HOME").run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isTrue();
+    assertThat(result.output()).isEqualTo("orders;id $HOME");
+  }
+
+  @Test
+  void aCommandThatFailsSaysWhatItPrinted() throws InterruptedException {
+    Result result = command("ls /no/such/place").run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isFalse();
+    assertThat(result.output()).contains("/no/such/place");
+  }
+
+  @Test
+  void aCommandThatIsNotThereIsNamed() throws InterruptedException {
+    Result result = command("no-such-command {node}").run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isFalse();
+    assertThat(result.output()).contains("no-such-command");
+  }
+
+  /** As {@code pg_ctl start} without {@code -l} leaves the server. */
+  @Test
+  @Timeout(20)
+  void whatItLeavesRunningHoldsNobodyUp() throws Exception {
+    Path script = directory.resolve("rejoin");
+    Files.writeString(script, "sleep 60 & echo started $!");
+
+    Result result = command("bash " + script).run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isTrue();
+    assertThat(result.output()).startsWith("started ");
+    String left = result.output().substring("started ".length());
+    ProcessHandle.of(Long.parseLong(left)).ifPresent(ProcessHandle::destroy);
+  }
+
+  @Test
+  @Timeout(20)
+  void whoPrintsMoreThanIsKeptIsNotHeldUp() throws InterruptedException {
+    Result result = command("seq 200000").run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isTrue();
+    assertThat(result.output()).startsWith("1\n2\n").hasSizeLessThanOrEqualTo(2_000);
+  }
+
+  @Test
+  @Timeout(20)
+  void oneThatDoesNotReturnIsStopped() throws InterruptedException {
+    RejoinCommand command = new RejoinCommand("sleep 60", Duration.ofMillis(200), new SystemTime());
+
+    Result result = command.run(cluster, old, primary, "pg_old");
+
+    assertThat(result.succeeded()).isFalse();
+    assertThat(result.output()).contains("stopped");
+  }
+
+  @Test
+  @Timeout(20)
+  void soIsWhatItStarted() throws Exception {
+    Path script = directory.resolve("rejoin");
+    Path started = directory.resolve("started");
+    Files.writeString(script, "sleep 60 & echo $! > " + started + "; wait");
+
+    new RejoinCommand("bash " + script, Duration.ofSeconds(1), new SystemTime())
+        .run(cluster, old, primary, "pg_old");
+
+    long copy = Long.parseLong(Files.readString(started).strip());
+    assertThat(ProcessHandle.of(copy).filter(ProcessHandle::isAlive)).isEmpty();
+  }
+
+  private static RejoinCommand command(String template) {
+    return new RejoinCommand(template, Duration.ofSeconds(10), new SystemTime());
+  }
+
+  private static Node node(String name, int number) {
+    HostPort address = new HostPort(name + ".example", 5400 + number);
+    NodeId id = new NodeId(new UUID(0, number));
+    return new Node(id, name, "here", address, address, Promotion.ALLOWED, 0, false);
+  }
+}

@@ -1,0 +1,385 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Together;
+import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.failover.domain.Slot;
+import org.failoverdashboard.failover.domain.SlotServer;
+import org.failoverdashboard.failover.domain.SlotTask;
+import org.failoverdashboard.failover.internal.Lookout;
+import org.failoverdashboard.failover.internal.OneCluster;
+import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.SystemTime;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+
+/** Alpha is the primary; beta streams from it by the slot of its name. */
+class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout, Together {
+  private static final long MORE_THAN_HALF = Policy.DEFAULT.slotLimitBytes() / 2 + 1;
+
+  private final Node alpha = OneCluster.node("alpha", 1);
+  private final Node beta = OneCluster.node("beta", 2);
+  private final Map<NodeId, String> noted = new HashMap<>();
+  private final Upstreams upstreams = new Upstreams();
+  private String upstream = "host=alpha";
+  private final Map<Node, List<Slot>> slots = new HashMap<>();
+  private final List<String> done = new ArrayList<>();
+  private final List<String> read = new ArrayList<>();
+  private final List<DomainEvent> told = new ArrayList<>();
+  private final List<String> failing = new ArrayList<>();
+  private final List<String> down = new ArrayList<>();
+  private Kind diagnosed = Kind.HEALTHY;
+  private boolean paused;
+  private boolean watchedOnly;
+  private boolean leads = true;
+  private boolean nothingToDo;
+  private @Nullable WriteCheck checked;
+  private int notes;
+  private Runnable afterEach = () -> {};
+  private final SlotKeeper keeper =
+      new SlotKeeper(
+          this,
+          this,
+          upstreams,
+          this,
+          this,
+          this,
+          new Preflight() {
+            @Override
+            public Readiness lately(ClusterId cluster) {
+              return new Readiness(Instant.EPOCH, 0, "alpha", watchedOnly, List.of());
+            }
+
+            @Override
+            public Readiness now(ClusterObserved seen) {
+              throw new AssertionError("nobody ordered anything");
+            }
+          },
+          new Journal(told::add, () -> new UUID(0, 7), new SystemTime()));
+
+  @Test
+  void aSlotThatIsMissingIsMadeAndTold() throws SQLException {
+    keeper.tend();
+
+    assertThat(done).containsExactly("Create beta on alpha");
+    assertThat(told)
+        .singleElement()
+        .satisfies(event -> {
+          assertThat(event.type()).isEqualTo("node.slot_created");
+          assertThat(event.stream()).isEqualTo("cluster:orders");
+          assertThat(event.reason())
+              .isEqualTo(
+                  "slot beta of alpha: alpha now keeps WAL for beta, should that one have to stream"
+                      + " from it");
+          assertThat(event.payload()).containsEntry("node", "alpha").containsEntry("slot", "beta");
+        });
+  }
+
+  @Test
+  void byWhichSlotANodeStreamsIsNotedOnce() throws SQLException {
+    keeper.tend();
+    keeper.tend();
+
+    assertThat(noted).containsExactly(Map.entry(beta.id(), "beta"));
+    assertThat(notes).isEqualTo(1);
+  }
+
+  /** One that is cut says nothing, and the control database may have gone back. */
+  @Test
+  void whatAStandbyStreamsFromIsNotedWheneverItIsNotKnown() throws SQLException {
+    keeper.tend();
+    upstream = "";
+    keeper.tend();
+    assertThat(upstreams.noted).containsExactly(Map.entry(beta.id(), "host=alpha"));
+
+    upstream = "host=alpha password=another";
+    keeper.tend();
+    keeper.tend();
+    assertThat(upstreams.noted).containsEntry(beta.id(), "host=alpha password=another");
+    assertThat(upstreams.notes).isEqualTo(2);
+
+    upstreams.noted.clear();
+    keeper.tend();
+    assertThat(upstreams.noted).containsKey(beta.id());
+  }
+
+  @Test
+  void whoDoesNotLeadTouchesNothing() throws SQLException {
+    leads = false;
+
+    keeper.tend();
+
+    assertThat(read).isEmpty();
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void whoeverLosesTheLeadMeanwhileLeavesTheRest() throws SQLException {
+    slots.put(beta, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
+    afterEach = () -> leads = false;
+
+    keeper.tend();
+
+    assertThat(done).hasSize(1);
+    leads = true;
+    keeper.tend();
+    assertThat(done).hasSize(2);
+  }
+
+  @Test
+  void aPausedClusterIsLeftAlone() throws SQLException {
+    paused = true;
+
+    keeper.tend();
+
+    assertThat(read).isEmpty();
+  }
+
+  @Test
+  void aClusterThatIsWatchedOnlyIsLeftAlone() throws SQLException {
+    watchedOnly = true;
+
+    keeper.tend();
+
+    assertThat(read).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      mode = Mode.EXCLUDE,
+      names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED"})
+  void aClusterWhosePrimaryTakesNoWritesIsLeftAlone(Kind kind) throws SQLException {
+    diagnosed = kind;
+
+    keeper.tend();
+
+    assertThat(read).isEmpty();
+  }
+
+  @Test
+  void whereThereIsNoRoomForDataSlotsAreKeptInBounds() throws SQLException {
+    diagnosed = Kind.WRITES_STALLED;
+    checked = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
+
+    keeper.tend();
+
+    assertThat(read).isNotEmpty();
+  }
+
+  /** A missing slot may be all that keeps the standby away for which commits wait. */
+  @Test
+  void whileCommitsWaitForAStandbyItsSlotIsMade() throws SQLException {
+    diagnosed = Kind.COMMITS_STALLED;
+
+    keeper.tend();
+
+    assertThat(done).containsExactly("Create beta on alpha");
+  }
+
+  @Test
+  void whoDoesNotAnswerIsNotAskedAndItsSlotIsKept() throws SQLException {
+    keeper.tend();
+    slots.put(alpha, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
+    done.clear();
+    read.clear();
+    down.add("beta");
+    diagnosed = Kind.DEGRADED;
+
+    keeper.tend();
+
+    assertThat(read).containsExactly("alpha");
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void aSlotThatKeepsMuchIsToldOnceUntilItDoesNoMore() throws SQLException {
+    noted.put(beta.id(), "beta");
+    down.add("beta");
+    slots.put(alpha, List.of(new Slot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
+    keeper.tend();
+    keeper.tend();
+    assertThat(told).extracting(DomainEvent::type).containsExactly("node.slot_keeps_much");
+
+    slots.put(alpha, List.of(new Slot("beta", true, new Lsn(1), 0, false, false)));
+    keeper.tend();
+    slots.put(alpha, List.of(new Slot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
+    keeper.tend();
+
+    assertThat(told).hasSize(2);
+  }
+
+  @Test
+  void whatKeepsTooMuchForSomebodyWhoIsAwayIsDroppedAndToldWithTheReason() throws SQLException {
+    noted.put(beta.id(), "beta");
+    down.add("beta");
+    slots.put(
+        alpha,
+        List.of(
+            new Slot(
+                "beta", false, new Lsn(1), Policy.DEFAULT.slotLimitBytes() + 1, false, false)));
+
+    keeper.tend();
+
+    assertThat(done).containsExactly("Drop beta on alpha");
+    assertThat(told)
+        .singleElement()
+        .satisfies(event -> {
+          assertThat(event.type()).isEqualTo("node.slot_dropped");
+          assertThat(event.reason()).endsWith("beta needs a new copy");
+        });
+  }
+
+  @Test
+  void whatCouldNotBeDoneIsNotToldAndDoesNotKeepTheRestFromIt() throws SQLException {
+    slots.put(beta, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
+    failing.add("Create beta on alpha");
+
+    keeper.tend();
+
+    assertThat(done).containsExactly("Drop beta on beta");
+    assertThat(told).extracting(DomainEvent::type).containsExactly("node.slot_dropped");
+  }
+
+  @Test
+  void whatSomebodyElseHasDoneIsNotTold() throws SQLException {
+    nothingToDo = true;
+
+    keeper.tend();
+
+    assertThat(done).hasSize(1);
+    assertThat(told).isEmpty();
+  }
+
+  // ---- the servers
+
+  @Override
+  public SlotServer read(Node node) {
+    read.add(node.name());
+    boolean standby = node.equals(beta);
+    return new SlotServer(
+        node,
+        standby,
+        standby ? "beta" : "",
+        standby ? upstream : "",
+        Set.of(),
+        new Lsn(100),
+        new Lsn(100),
+        slots.getOrDefault(node, List.of()));
+  }
+
+  @Override
+  public boolean carryOut(SlotTask task) throws ServerException {
+    String what = task.getClass().getSimpleName() + " " + task.slot() + " on " + task.on().name();
+    if (failing.contains(what)) {
+      throw new ServerException(false, task.on().name() + " does not do it");
+    }
+    done.add(what);
+    afterEach.run();
+    return !nothingToDo;
+  }
+
+  @Override
+  public Map<NodeId, String> read() {
+    return Map.copyOf(noted);
+  }
+
+  @Override
+  public void note(NodeId node, String slot) {
+    notes++;
+    noted.put(node, slot);
+  }
+
+  private static final class Upstreams implements SlotKeeper.Notes {
+    private final Map<NodeId, String> noted = new HashMap<>();
+    private int notes;
+
+    @Override
+    public Map<NodeId, String> read() {
+      return Map.copyOf(noted);
+    }
+
+    @Override
+    public void note(NodeId node, String upstream) {
+      notes++;
+      noted.put(node, upstream);
+    }
+  }
+
+  // ---- what is seen of them
+
+  @Override
+  public List<ClusterObserved> all() {
+    Cluster cluster =
+        new Cluster(
+            new ClusterId(new UUID(0, 9)),
+            "orders",
+            Policy.DEFAULT,
+            List.of(alpha, beta),
+            1,
+            alpha.id(),
+            paused,
+            1);
+    ClusterObserved seen = Lookout.seen(cluster, diagnosed, this::observed);
+    return List.of(
+        new ClusterObserved(seen.observations().checked(alpha.id(), checked), seen.diagnosis()));
+  }
+
+  private NodeObservations observed(Node node) {
+    return down.contains(node.name())
+        ? Lookout.refused(NodeObservations.none(node))
+        : Lookout.answered(node, Lookout.state(node.equals(beta)));
+  }
+
+  @Override
+  public boolean leading() {
+    return leads;
+  }
+
+  @Override
+  public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+    Map<Node, T> all = new LinkedHashMap<>();
+    for (Node node : nodes) {
+      try {
+        all.put(node, task.with(node));
+      } catch (ServerException | InterruptedException impossible) {
+        throw new AssertionError(impossible);
+      }
+    }
+    return new Pending<>() {
+      @Override
+      public Map<Node, T> await() {
+        return all;
+      }
+
+      @Override
+      public void cancel() {}
+    };
+  }
+}
