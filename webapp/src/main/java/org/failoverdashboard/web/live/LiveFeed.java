@@ -24,7 +24,7 @@ import org.failoverdashboard.web.live.Push.NodeNumbers;
 import org.failoverdashboard.web.live.Push.ObserverHead;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
+import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.failoverdashboard.web.live.status.Picture;
 import org.failoverdashboard.web.live.status.Picture.Degraded;
 import org.failoverdashboard.web.live.status.Pictures;
@@ -244,7 +244,7 @@ final class LiveFeed {
         (n, at) -> new Push.OfCluster(n, at, cluster));
   }
 
-  private void sightMoved(String observer, SightItem sight, long sinceNanos) {
+  private void sightMoved(String observer, Sees sight, long sinceNanos) {
     if (!told.moved(observer, sight)) {
       return;
     }
@@ -317,7 +317,7 @@ final class LiveFeed {
    */
   private static final class ToldObservers {
     private List<ObserverHead> heads = List.of();
-    private final Map<String, Map<String, SightItem>> seen = new HashMap<>();
+    private final Map<String, Map<String, Sees>> seen = new HashMap<>();
 
     /** Whether who watches or leads differs from what was told last; then this counts as told. */
     boolean headsMoved(List<ObserverStatus> all) {
@@ -331,9 +331,9 @@ final class LiveFeed {
     }
 
     /** Whether it says something else than was told last; then it counts as told. */
-    boolean moved(String observer, SightItem sight) {
-      Map<String, SightItem> told = seen.computeIfAbsent(observer, _ -> new HashMap<>());
-      SightItem essence = sight.essence();
+    boolean moved(String observer, Sees sight) {
+      Map<String, Sees> told = seen.computeIfAbsent(observer, _ -> new HashMap<>());
+      Sees essence = sight.essence();
       return !essence.equals(told.put(sight.cluster(), essence));
     }
   }
@@ -367,7 +367,7 @@ final class LiveFeed {
     }
 
     /** Another observer sees something else of a cluster than before. */
-    record SightMoved(String observer, SightItem sight, long sinceNanos) implements Change {}
+    record SightMoved(String observer, Sees sight, long sinceNanos) implements Change {}
 
     /** A second has passed. */
     record Tick(List<Degraded> degraded) implements Change {

@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.Region;
 import org.failoverdashboard.web.live.status.ClusterStatus;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.live.status.ObserverStatus;
-import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
+import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 import org.failoverdashboard.web.live.status.Picture;
 import org.failoverdashboard.web.live.status.Picture.Degraded;
 import org.jspecify.annotations.Nullable;
@@ -71,7 +71,7 @@ sealed interface Push {
   record OfObservers(long seq, Instant at, List<ObserverHead> observers) implements Push {}
 
   /** An observer sees something else of one cluster than before. */
-  record OfSight(long seq, Instant at, String observer, SightItem sees) implements Push {}
+  record OfSight(long seq, Instant at, String observer, Sees sees) implements Push {}
 
   /**
    * Nothing but numbers of these nodes changed. It has no number of its own: the next one, or a

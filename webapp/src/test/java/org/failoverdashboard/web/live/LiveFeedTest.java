@@ -328,7 +328,7 @@ class LiveFeedTest {
 
   private Change sight(String cluster, Diagnosis.Kind kind) {
     return new Change.SightMoved(
-        "two", new ObserverStatus.SightItem(cluster, 1, kind, "seen", List.of()), time.nanoTime());
+        "two", new ObserverStatus.Sees(cluster, 1, kind, "seen", List.of()), time.nanoTime());
   }
 
   @Test

@@ -43,10 +43,10 @@ class SlicesTest {
 
   private static Picture picture(int clusters, int sights) {
     ClusterStatus one = ClusterStatus.of(Clusters.orders(1, Clusters.primary()), null);
-    List<ObserverStatus.SightItem> sees =
+    List<ObserverStatus.Sees> sees =
         IntStream.range(0, sights)
             .mapToObj(i ->
-                new ObserverStatus.SightItem(
+                new ObserverStatus.Sees(
                     "cluster-" + i, i, Diagnosis.Kind.HEALTHY, "seen", List.of()))
             .toList();
     return new Picture(

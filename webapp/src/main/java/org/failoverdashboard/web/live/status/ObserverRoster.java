@@ -17,7 +17,7 @@ import org.failoverdashboard.monitoring.api.Sight;
 import org.failoverdashboard.monitoring.api.Sights;
 import org.failoverdashboard.monitoring.api.Watching;
 import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.web.live.status.ObserverStatus.SightItem;
+import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**
  * Puts together, from memory alone, who watches and what each of them sees: who runs and who leads
@@ -79,7 +79,7 @@ public class ObserverRoster {
   private static ObserverStatus onlyHeard(String name, List<Sight> heard) {
     long ageMs = ageMs(heard);
     boolean lost = ageMs >= RunningObserver.LOST_AFTER.toMillis();
-    List<SightItem> sees = heard.stream().map(ObserverRoster::item).toList();
+    List<Sees> sees = heard.stream().map(ObserverRoster::item).toList();
     return new ObserverStatus(name, false, false, lost, null, ageMs, sees);
   }
 
@@ -87,8 +87,8 @@ public class ObserverRoster {
     return heard.stream().mapToLong(it -> it.age().toMillis()).min().orElse(Long.MAX_VALUE);
   }
 
-  public static SightItem item(Sight sight) {
-    return new SightItem(
+  public static Sees item(Sight sight) {
+    return new Sees(
         sight.name(),
         sight.term(),
         sight.diagnosis(),
@@ -98,8 +98,8 @@ public class ObserverRoster {
             .toList());
   }
 
-  private SightItem own(ClusterObserved seen) {
-    return new SightItem(
+  private Sees own(ClusterObserved seen) {
+    return new Sees(
         seen.observations().cluster().name(),
         seen.observations().cluster().term(),
         seen.diagnosis().kind(),

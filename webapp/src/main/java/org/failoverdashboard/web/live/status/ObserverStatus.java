@@ -2,7 +2,6 @@ package org.failoverdashboard.web.live.status;
 
 import java.time.Instant;
 import java.util.List;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.monitoring.api.Diagnosis;
 import org.failoverdashboard.monitoring.api.FailureKind;
@@ -25,7 +24,7 @@ public record ObserverStatus(
     boolean lost,
     @Nullable Instant startedAt,
     long ageMs,
-    List<SightItem> sees) {
+    List<Sees> sees) {
 
   /**
    * Its sight of one cluster: what it makes of it.
@@ -33,22 +32,21 @@ public record ObserverStatus(
    * @param evidence a sentence that says what was seen
    * @param unusable the nodes that it cannot use
    */
-  @Schema(name = "Sees")
-  public record SightItem(
+  public record Sees(
       String cluster,
       long term,
       Diagnosis.Kind diagnosis,
       String evidence,
       List<Unusable> unusable) {
-    public SightItem {
+    public Sees {
       unusable = List.copyOf(unusable);
     }
 
     /** What is worth a message of its own: all but sentences and times. */
-    public SightItem essence() {
+    public Sees essence() {
       List<Unusable> timeless =
           unusable.stream().map(it -> new Unusable(it.node(), it.kind(), Instant.EPOCH)).toList();
-      return new SightItem(cluster, term, diagnosis, "", timeless);
+      return new Sees(cluster, term, diagnosis, "", timeless);
     }
   }
 
@@ -65,7 +63,7 @@ public record ObserverStatus(
   }
 
   /** This observer with other sights. */
-  public ObserverStatus with(List<SightItem> others) {
+  public ObserverStatus with(List<Sees> others) {
     return new ObserverStatus(name, here, leads, lost, startedAt, ageMs, others);
   }
 }
