@@ -61,7 +61,7 @@
         <includes>
           <include>roles.sql</include>
         </includes>
-        <targetPath>org/failoverdashboard/regions/api</targetPath>
+        <targetPath>org/failoverdashboard/regions/api/postgres</targetPath>
       </resource>
     </resources>
   </build>

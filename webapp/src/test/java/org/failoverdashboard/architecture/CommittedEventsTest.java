@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaParameter;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import java.util.List;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** What is fired in a transaction that fails has not happened: nobody counts or tells it. */

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * An embedded control database that an earlier major version of PostgreSQL wrote, which the present

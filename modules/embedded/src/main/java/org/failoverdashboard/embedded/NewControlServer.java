@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Properties;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyForm;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /** The real control database, migrated; asked and changed behind all proxies. */

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
  * A cluster as somebody may run it, and what happens to it. All of it follows from one number; each

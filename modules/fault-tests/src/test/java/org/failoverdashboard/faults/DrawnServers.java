@@ -30,9 +30,9 @@ import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,9 +15,9 @@ import org.failoverdashboard.faults.DrawnTrial.Ordered;
 import org.failoverdashboard.faults.DrawnTrial.Seen;
 import org.failoverdashboard.faults.DrawnTrial.Shown;
 import org.failoverdashboard.faults.Referee.Write;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.policy.Response;
 
 /** Whether a drawn cluster kept what it promised, and the program said what was true. */
 final class DrawnVerdict {

@@ -10,7 +10,7 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -26,11 +26,11 @@ import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

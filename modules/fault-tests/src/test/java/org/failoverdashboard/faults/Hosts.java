@@ -9,7 +9,7 @@ import org.failoverdashboard.lab.Lab;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.RejoinScript;
 import org.failoverdashboard.lab.control.LabControl;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What an admin's rejoin command reaches: the lab's own control, behind a door that is shut at

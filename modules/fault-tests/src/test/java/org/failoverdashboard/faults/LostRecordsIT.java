@@ -9,7 +9,7 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

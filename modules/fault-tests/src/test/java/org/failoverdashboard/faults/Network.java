@@ -7,8 +7,8 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** One observer's own links to every node and to the control database. */
 final class Network implements AutoCloseable {

@@ -16,20 +16,20 @@ import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
-import org.failoverdashboard.monitoring.domain.ViewEvents;
+import org.failoverdashboard.monitoring.domain.ViewTransitions;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly;
 import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.PauseOrdered;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,7 @@ final class Observer implements AutoCloseable {
                 this::observed,
                 changed -> share(changed.view()),
                 listener,
-                new ViewEvents(settings.name(), ids, time)),
+                new ViewTransitions(settings.name(), ids, time)),
             threads,
             settings.name(),
             time);
@@ -75,7 +75,7 @@ final class Observer implements AutoCloseable {
                 (_, _) -> {},
                 control,
                 Optional.empty(),
-                monitoring.watching(),
+                monitoring.watches(),
                 monitoring.connections(),
                 inventory,
                 new PlainSealing(),
@@ -89,7 +89,7 @@ final class Observer implements AutoCloseable {
     this.sharing =
         settings
             .redis()
-            .map(url -> RedisLiveStore.at(url, monitoring.watching(), threads, time))
+            .map(url -> RedisLiveStore.at(url, monitoring.watches(), threads, time))
             .orElse(null);
   }
 
@@ -128,7 +128,7 @@ final class Observer implements AutoCloseable {
   /** Whether it saw standbys hold all that the primary confirmed before they were waited for. */
   boolean knowsWhatIsHeld(String cluster) {
     return monitoring
-        .watching()
+        .watches()
         .cluster(cluster(cluster).id())
         .flatMap(seen -> seen.observations().primary())
         .flatMap(NodeObservations::lastKnown)
@@ -230,7 +230,7 @@ final class Observer implements AutoCloseable {
     database.close();
   }
 
-  private static final class PlainSealing implements Sealing {
+  private static final class PlainSealing implements Sealer {
     @Override
     public byte[] seal(UUID context, String secret) {
       return secret.getBytes(StandardCharsets.UTF_8);

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * How one observer reaches everything, each over a link of its own.

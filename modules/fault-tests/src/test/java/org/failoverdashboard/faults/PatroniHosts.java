@@ -28,8 +28,8 @@ import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.SystemTime;
 
 /**
  * The hosts of one cluster that Debian's Patroni fails over, with a real etcd. Each host is a

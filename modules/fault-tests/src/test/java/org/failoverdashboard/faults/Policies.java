@@ -1,8 +1,8 @@
 package org.failoverdashboard.faults;
 
 import java.util.Locale;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /** The policies of the tests, each named by what it changes. */
 final class Policies {

@@ -10,7 +10,7 @@ import javax.sql.ConnectionEvent;
 import javax.sql.ConnectionEventListener;
 import javax.sql.DataSource;
 import javax.sql.PooledConnection;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /**

@@ -2,8 +2,8 @@ package org.failoverdashboard.faults;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 
 /** An observer in this JVM, its network, its clocks, and all that it has told. */
 final class Seat implements AutoCloseable {

@@ -2,8 +2,8 @@ package org.failoverdashboard.faults;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** One observer's clocks: its wall clock may jump. */
 final class ShiftedTime implements Time {

@@ -1,6 +1,6 @@
 package org.failoverdashboard.faults;
 
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * What an observer told.

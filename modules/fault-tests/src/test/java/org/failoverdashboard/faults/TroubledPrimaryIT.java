@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.WedgedDisk;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.failoverdashboard.lab.writers.WriterSession;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.time.Time;
 import org.postgresql.PGConnection;
 
 /**

@@ -7,12 +7,12 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /** The demo: two clusters, and the six regions over which they stand. */
 public final class DemoTopology {

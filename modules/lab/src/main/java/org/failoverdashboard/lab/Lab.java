@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** All that one lab process runs: clusters, and their writers. */
 public final class Lab implements AutoCloseable {

@@ -24,8 +24,8 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * A cluster of real PostgreSQL servers that stream to each other, through fault proxies unless its

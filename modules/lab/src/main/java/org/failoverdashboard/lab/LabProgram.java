@@ -14,8 +14,8 @@ import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.control.ControlFile;
 import org.failoverdashboard.lab.control.LabControl;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

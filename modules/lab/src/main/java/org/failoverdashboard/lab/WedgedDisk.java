@@ -7,7 +7,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Signal;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The disk under a server's WAL no longer answers: whoever commits hangs, whoever reads is served.

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What a command finds around itself.

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.ControlServer;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.SecretTools;
-import org.failoverdashboard.regions.api.SecretTools.Resealed;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
 
 /**
  * {@code ./failover rotate-key}: everything that is stored encrypted, under a new secret key. The

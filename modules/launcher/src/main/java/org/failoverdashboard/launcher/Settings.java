@@ -22,7 +22,7 @@ import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.failoverdashboard.embedded.LibertyServer;
-import org.failoverdashboard.regions.api.Spelling;
+import org.failoverdashboard.regions.api.text.Typos;
 import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -239,7 +239,7 @@ final class Settings {
   }
 
   private static String meant(String name) {
-    return Spelling.nearest(name, KNOWN.keySet().stream())
+    return Typos.nearest(name, KNOWN.keySet().stream())
         .map(known -> " The nearest one is " + known + ".")
         .orElse("");
   }

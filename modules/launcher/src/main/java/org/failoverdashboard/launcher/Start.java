@@ -22,9 +22,9 @@ import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.launcher.backup.ControlUpgrade;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SecretTools;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
@@ -115,7 +115,7 @@ public final class Start {
         ProgramSecrets secrets = ProgramSecrets.in(settings.directory());
         refuseOtherKey(
             control.dataSource(),
-            SecretTools.sealing(
+            SecretTools.sealer(
                 told.getOrDefault(KEY, secrets.secretKey()),
                 told.getOrDefault(KEY + "_PREVIOUS", secrets.previousKey())));
       }
@@ -139,7 +139,7 @@ public final class Start {
    * It would see no server. One password that opens is enough, or one that stands elsewhere: what
    * is left under a key of long ago keeps nobody from watching the rest.
    */
-  static void refuseOtherKey(DataSource control, Sealing sealing) throws SQLException {
+  static void refuseOtherKey(DataSource control, Sealer sealer) throws SQLException {
     boolean any = false;
     try (Connection connection = control.getConnection();
         Statement statement = connection.createStatement();
@@ -147,7 +147,7 @@ public final class Start {
       while (node.next()) {
         any = true;
         byte[] sealed = node.getBytes(2);
-        if (sealed == null || opens(sealing, node.getObject(1, UUID.class), sealed)) {
+        if (sealed == null || opens(sealer, node.getObject(1, UUID.class), sealed)) {
           return;
         }
       }
@@ -159,9 +159,9 @@ public final class Start {
     }
   }
 
-  private static boolean opens(Sealing sealing, UUID node, byte[] sealed) {
+  private static boolean opens(Sealer sealer, UUID node, byte[] sealed) {
     try {
-      return !sealing.open(node, sealed).isEmpty();
+      return !sealer.open(node, sealed).isEmpty();
     } catch (MissingSecretException another) {
       return false;
     }

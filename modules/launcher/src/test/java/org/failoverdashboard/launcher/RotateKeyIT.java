@@ -25,12 +25,12 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SecretTools;
-import org.failoverdashboard.regions.api.SecretTools.Resealed;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,7 +109,7 @@ class RotateKeyIT {
 
   @BeforeEach
   void everythingUnderTheOldKey() throws SQLException {
-    Sealing old = SecretTools.sealing(OLD, null);
+    Sealer old = SecretTools.sealer(OLD, null);
     execute(
         "truncate cluster, node, region, failover, failover_step, signing_key,"
             + " person_session, alert_channel cascade");
@@ -246,8 +246,8 @@ class RotateKeyIT {
 
   @Test
   void aStartWithAnotherKeyIsRefusedUnlessAPasswordCanBeHad() throws SQLException {
-    Start.refuseOtherKey(control, SecretTools.sealing(NEW, OLD));
-    Sealing another = SecretTools.sealing(NEW, null);
+    Start.refuseOtherKey(control, SecretTools.sealer(NEW, OLD));
+    Sealer another = SecretTools.sealer(NEW, null);
     assertThatThrownBy(() -> Start.refuseOtherKey(control, another))
         .isInstanceOf(LauncherException.class)
         .hasMessageContainingAll("FAILOVER_SECRET_KEY", "--leave-unreadable on");
@@ -346,7 +346,7 @@ class RotateKeyIT {
   }
 
   private String openedUpstream(String key) throws SQLException {
-    return SecretTools.sealing(key, null).open(NODE, read("select upstream from failover_step"));
+    return SecretTools.sealer(key, null).open(NODE, read("select upstream from failover_step"));
   }
 
   private Map<String, String> database() {
@@ -379,7 +379,7 @@ class RotateKeyIT {
 
   @Test
   void anInstanceWithBothKeysReadsBeforeAndAfter() throws SQLException {
-    Sealing both = SecretTools.sealing(NEW, OLD);
+    Sealer both = SecretTools.sealer(NEW, OLD);
     String password = "select password_encrypted from node";
 
     assertThat(both.open(NODE, read(password))).isEqualTo("of the node");
@@ -423,10 +423,10 @@ class RotateKeyIT {
   }
 
   private List<String> opened(String key) throws SQLException {
-    Sealing sealing = SecretTools.sealing(key, null);
+    Sealer sealer = SecretTools.sealer(key, null);
     List<String> all = new ArrayList<>();
     for (Map.Entry<String, UUID> one : STORED.entrySet()) {
-      all.add(sealing.open(one.getValue(), read(one.getKey())));
+      all.add(sealer.open(one.getValue(), read(one.getKey())));
     }
     return all.stream().sorted().toList();
   }

@@ -14,9 +14,9 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
-import org.failoverdashboard.regions.api.SecretTools;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,7 +84,7 @@ final class StartIT {
   void passwordsUnderAnotherKeyAreRefused() throws Exception {
     UUID node = new UUID(0, 1);
     String another = Base64.getEncoder().encodeToString(new byte[32]);
-    byte[] sealed = SecretTools.sealing(another, null).seal(node, "secret");
+    byte[] sealed = SecretTools.sealer(another, null).seal(node, "secret");
     control.execute(
         "insert into region values ('eu', 'Europe', 50, 8, 'eu')",
         "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')".formatted(node),

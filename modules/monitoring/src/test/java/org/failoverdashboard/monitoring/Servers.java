@@ -3,12 +3,12 @@ package org.failoverdashboard.monitoring;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.ServerState.Receiver;
-import org.failoverdashboard.monitoring.api.ServerState.Sender;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** What servers say of themselves. Round trips take no time. */

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.observer.Sabotage;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;

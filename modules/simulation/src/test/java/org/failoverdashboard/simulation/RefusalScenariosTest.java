@@ -6,11 +6,11 @@ import static org.failoverdashboard.simulation.Stage.ASYNCHRONOUS;
 import static org.failoverdashboard.simulation.Stage.policy;
 
 import java.time.Duration;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.Response;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -23,12 +23,12 @@ import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.api.RoleMap;
 import org.failoverdashboard.access.api.RoleMap.BadRoleMapException;
 import org.failoverdashboard.failover.api.Authority;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Spelling;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.text.Typos;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Who could do something: people, keys, and groups of the company. */
@@ -229,8 +229,8 @@ public class Holders implements Authority {
 
   private String unknown(String name) {
     String meant =
-        Spelling.nearest(name, inventory.clusters().stream().map(Cluster::name))
-            .filter(known -> Spelling.distance(name, known) <= FEW)
+        Typos.nearest(name, inventory.clusters().stream().map(Cluster::name))
+            .filter(known -> Typos.distance(name, known) <= FEW)
             .map(known -> " Did you mean " + known + "?")
             .orElse("");
     return "There is no cluster called " + name + "." + meant;

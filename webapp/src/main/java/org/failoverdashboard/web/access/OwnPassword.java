@@ -4,7 +4,7 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import org.failoverdashboard.access.api.People;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.TooManyAttemptsException;
 import org.failoverdashboard.web.security.Answer;
 import org.failoverdashboard.web.security.SignIn;

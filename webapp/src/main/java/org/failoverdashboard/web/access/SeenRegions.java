@@ -3,7 +3,7 @@ package org.failoverdashboard.web.access;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 
 /** Which regions whoever sent the request may see: those where clusters stand that they see. */
 @ApplicationScoped

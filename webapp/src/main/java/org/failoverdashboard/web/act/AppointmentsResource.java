@@ -23,7 +23,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.Appointment;
 import org.failoverdashboard.failover.api.Appointments;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Backers;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.Moments;

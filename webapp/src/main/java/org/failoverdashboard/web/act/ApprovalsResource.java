@@ -19,7 +19,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.OrderService;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Gate;
 import org.failoverdashboard.web.rest.PathIds;

@@ -7,7 +7,7 @@ import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Obstacle;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -25,7 +25,7 @@ import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.jspecify.annotations.Nullable;

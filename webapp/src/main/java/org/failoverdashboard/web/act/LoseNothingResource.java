@@ -17,11 +17,11 @@ import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.SynchronousCommits;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.postgres.SynchronousCommits;
 import org.failoverdashboard.web.access.Caller;
 
 /** Has commits wait for a standby, on clusters on which this program acts. */

@@ -21,10 +21,10 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**

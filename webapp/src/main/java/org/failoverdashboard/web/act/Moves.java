@@ -14,9 +14,9 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 

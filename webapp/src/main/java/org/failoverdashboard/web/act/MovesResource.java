@@ -25,7 +25,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Backers;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.live.status.SimulationItem;

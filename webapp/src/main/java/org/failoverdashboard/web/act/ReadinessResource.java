@@ -19,8 +19,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

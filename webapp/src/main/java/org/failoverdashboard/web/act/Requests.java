@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what was sent with an order. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.audit.AuditQuery;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
-import org.failoverdashboard.regions.api.Authorities;
+import org.failoverdashboard.regions.api.network.Authorities;
 
 /**
  * Connections over TLS to a company's provider or directory, which trust those who sign

@@ -8,7 +8,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Startup;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 
 /** Up once the control database's tables are migrated and the inventory was read from them. */
 @Startup

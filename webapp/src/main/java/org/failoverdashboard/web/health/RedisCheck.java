@@ -5,7 +5,7 @@ import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
-import org.failoverdashboard.monitoring.api.RedisHealth;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 
 /** Whether the live state can be shared with other instances. */
 @Readiness

@@ -15,13 +15,13 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.regions.api.Admission;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.Discovery;
-import org.failoverdashboard.regions.api.Discovery.Discovered;
-import org.failoverdashboard.regions.api.DiscoveryForm;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.NodeForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.Discovery;
+import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
+import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.postgres.Admission;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a whole cluster from one reachable node. */

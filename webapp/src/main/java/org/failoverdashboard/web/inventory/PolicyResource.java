@@ -15,10 +15,10 @@ import jakarta.ws.rs.core.Response;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Stored;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /** What a cluster's owner wants done by itself. */

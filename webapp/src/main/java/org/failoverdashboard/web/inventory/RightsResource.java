@@ -11,8 +11,8 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.regions.api.NodeRight;
-import org.failoverdashboard.regions.api.NodeRights;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
+import org.failoverdashboard.regions.api.postgres.NodeRights;
 
 /** What the program may do on a node's server. */
 @Path("/")

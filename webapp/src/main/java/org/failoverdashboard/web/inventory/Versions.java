@@ -6,9 +6,9 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.Stored;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.VersionRequiredException;
 import org.jspecify.annotations.Nullable;
 

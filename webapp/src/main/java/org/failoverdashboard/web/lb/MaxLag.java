@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** How far behind its primary a standby may be to be read from. */
 sealed interface MaxLag {

@@ -2,9 +2,9 @@ package org.failoverdashboard.web.lb;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.web.lb.Verdict.Question;
 import org.jspecify.annotations.Nullable;
 

@@ -3,9 +3,9 @@ package org.failoverdashboard.web.lb;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**

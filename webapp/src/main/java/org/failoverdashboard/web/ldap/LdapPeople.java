@@ -17,7 +17,7 @@ import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.company.CompanyPeople;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;

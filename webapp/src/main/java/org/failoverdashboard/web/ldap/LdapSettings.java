@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.access.api.RoleMap;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * How people of a directory are found; read by {@link LdapSettingsReader}.

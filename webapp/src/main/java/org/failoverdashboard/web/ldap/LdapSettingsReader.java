@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.web.company.CompanySettings;
 import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
 

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BiPredicate;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
  * Decides when a cluster's changed view is sent. What people must see goes at once; words go at

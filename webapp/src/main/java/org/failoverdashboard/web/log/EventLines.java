@@ -10,8 +10,8 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Writes what happens into the log as well, with the id of the event: from a line one finds the

@@ -18,17 +18,17 @@ import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.ReadinessService;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryChanged;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ class ClusterMetrics {
   @Inject private ScopedRegistries registries;
   @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
   @Inject private MoveService moving;
   @Inject private Time time;
 
@@ -171,7 +171,7 @@ class ClusterMetrics {
         "failover_cluster_commit_seconds",
         "How long the last small write took the primary to commit",
         cluster,
-        it -> seconds(watching.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
+        it -> seconds(watches.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
         name);
   }
 

@@ -16,12 +16,12 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.RedisHealth;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * How many nodes are in which state, how many clusters have which diagnosis, failovers, and what

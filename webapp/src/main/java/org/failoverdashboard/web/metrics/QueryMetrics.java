@@ -7,7 +7,7 @@ import jakarta.inject.Inject;
 import java.util.function.ToDoubleFunction;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
-import org.failoverdashboard.regions.api.QueryCounts;
+import org.failoverdashboard.regions.api.edits.QueryCounts;
 
 /** How often a frequent query was answered from memory, and how often it had to be read. */
 @ApplicationScoped

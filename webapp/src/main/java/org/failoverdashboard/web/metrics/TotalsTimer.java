@@ -20,7 +20,7 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.regions.api.QueryCounts;
+import org.failoverdashboard.regions.api.edits.QueryCounts;
 
 /**
  * Tells as counters what other parts have counted: a counter of MicroProfile Metrics can only be

@@ -16,10 +16,10 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.access.api.ExternalPeople;
 import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
+import org.failoverdashboard.access.api.Sessions.Origin;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.company.CompanyPeople;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
@@ -46,7 +46,7 @@ public class CallbackServlet extends HttpServlet {
   private final transient Turnstile turnstile = new Turnstile(MOST, MOST_OF_ONE);
 
   @Inject private transient Oidc oidc;
-  @Inject private transient Sealing sealing;
+  @Inject private transient Sealer sealer;
   @Inject private transient ExternalPeople people;
   @Inject private transient BrowserSessions sessions;
   @Inject private transient AccessEvents events;
@@ -94,7 +94,7 @@ public class CallbackServlet extends HttpServlet {
   private String signIn(Ready ready, HttpServletRequest request, HttpServletResponse response)
       throws RefusedException {
     Journey journey =
-        Journey.take(sealing, request, response)
+        Journey.take(sealer, request, response)
             .orElseThrow(() ->
                 new RefusedException(SignInRefusal.STALE, "No sign-in was begun in this browser"));
     URI back = ready.address(PATH, request);

@@ -8,8 +8,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.security.Pages;
 
@@ -19,7 +19,7 @@ public class DepartureServlet extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   @Inject private transient Oidc oidc;
-  @Inject private transient Sealing sealing;
+  @Inject private transient Sealer sealer;
   @Inject private transient Time time;
   @Inject private transient ProviderRefusals refusals;
 
@@ -37,7 +37,7 @@ public class DepartureServlet extends HttpServlet {
       Journey journey = Journey.begin(next, time.now());
       URI back = ready.get().address(CallbackServlet.PATH, request);
       URI to = journey.departure(ready.get(), back, another);
-      journey.keep(sealing, request, response);
+      journey.keep(sealer, request, response);
       response.sendRedirect(to.toString());
     } catch (RefusedException refused) {
       refusals.tell(refused, ready.get().settings().issuer(), request, response);

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.Oidc.Ready;
@@ -126,15 +126,15 @@ record Journey(String state, String nonce, String verifier, String next, long be
   }
 
   /** Keeps it in the browser, encrypted and signed. */
-  void keep(Sealing sealing, HttpServletRequest request, HttpServletResponse response) {
-    byte[] sealed = sealing.seal(PURPOSE, JSON.valueToTree(this).toString());
+  void keep(Sealer sealer, HttpServletRequest request, HttpServletResponse response) {
+    byte[] sealed = sealer.seal(PURPOSE, JSON.valueToTree(this).toString());
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
     response.addCookie(cookie(text, (int) LASTS.toSeconds(), request));
   }
 
   /** The one that was begun in this browser, which then has it no more. */
   static Optional<Journey> take(
-      Sealing sealing, HttpServletRequest request, HttpServletResponse response) {
+      Sealer sealer, HttpServletRequest request, HttpServletResponse response) {
     Cookie[] cookies = request.getCookies();
     if (cookies == null) {
       return Optional.empty();
@@ -143,13 +143,13 @@ record Journey(String state, String nonce, String verifier, String next, long be
     return Stream.of(cookies)
         .filter(each -> each.getName().equals(COOKIE))
         .findFirst()
-        .flatMap(each -> open(sealing, each.getValue()));
+        .flatMap(each -> open(sealer, each.getValue()));
   }
 
-  private static Optional<Journey> open(Sealing sealing, String text) {
+  private static Optional<Journey> open(Sealer sealer, String text) {
     try {
       byte[] sealed = Base64.getUrlDecoder().decode(text);
-      return Optional.of(JSON.readValue(sealing.open(PURPOSE, sealed), Journey.class));
+      return Optional.of(JSON.readValue(sealer.open(PURPOSE, sealed), Journey.class));
     } catch (MissingSecretException | IllegalArgumentException | JsonProcessingException foreign) {
       return Optional.empty();
     }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.security.AccessEvents;
 import org.failoverdashboard.web.security.RequestRate;
@@ -37,7 +37,7 @@ public class ProviderRefusals {
 
   private static final Duration TOLD_FOR = Duration.ofMinutes(10);
 
-  @Inject private Sealing sealing;
+  @Inject private Sealer sealer;
   @Inject private AccessEvents events;
   @Inject private Time time;
   private Optional<RequestRate> rate = Optional.empty();
@@ -62,7 +62,7 @@ public class ProviderRefusals {
   private String mark() {
     return Base64.getUrlEncoder()
         .withoutPadding()
-        .encodeToString(sealing.seal(KNOWN, time.now().toString()));
+        .encodeToString(sealer.seal(KNOWN, time.now().toString()));
   }
 
   /** Whether that mark was given lately. */
@@ -71,7 +71,7 @@ public class ProviderRefusals {
       return false;
     }
     try {
-      Instant told = Instant.parse(sealing.open(KNOWN, Base64.getUrlDecoder().decode(mark)));
+      Instant told = Instant.parse(sealer.open(KNOWN, Base64.getUrlDecoder().decode(mark)));
       return time.now().isBefore(told.plus(TOLD_FOR));
     } catch (MissingSecretException | IllegalArgumentException | DateTimeParseException forged) {
       return false;

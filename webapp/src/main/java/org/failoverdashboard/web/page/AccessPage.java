@@ -13,9 +13,9 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.People;
 import org.failoverdashboard.access.api.Person;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Holders;
 import org.jspecify.annotations.Nullable;
 

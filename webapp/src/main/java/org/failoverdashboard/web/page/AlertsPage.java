@@ -21,7 +21,7 @@ import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

@@ -16,18 +16,18 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.Admission;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.Discovery;
-import org.failoverdashboard.regions.api.DiscoveryForm;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.Places;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.RegionForm;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.edits.CloudRegions;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.Discovery;
+import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.postgres.Admission;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ public class InventoryDiscoverPage {
 
   @Inject private Discovery discovery;
   @Inject private InventoryPage inventory;
-  @Inject private Sealing sealing;
+  @Inject private Sealer sealer;
   @Inject private Form form;
   private Discovery.@Nullable Discovered found;
   private @Nullable Admission admission;
@@ -103,7 +103,7 @@ public class InventoryDiscoverPage {
   private void seal() {
     String password = form.text(PASSWORD);
     if (password != null) {
-      byte[] sealed = sealing.seal(context(), password);
+      byte[] sealed = sealer.seal(context(), password);
       form.getValues().put(SEALED, Base64.getEncoder().encodeToString(sealed));
     }
   }
@@ -114,7 +114,7 @@ public class InventoryDiscoverPage {
       return;
     }
     try {
-      form.getValues().put(PASSWORD, sealing.open(context(), Base64.getDecoder().decode(sealed)));
+      form.getValues().put(PASSWORD, sealer.open(context(), Base64.getDecoder().decode(sealed)));
     } catch (MissingSecretException | IllegalArgumentException ofAnotherServer) {
       throw new InvalidInputException(PASSWORD, "has to be given again for another server");
     }
@@ -162,7 +162,8 @@ public class InventoryDiscoverPage {
         declared.stream().map(region -> String.valueOf(region.code())).collect(Collectors.toSet());
     return Stream.concat(
             declared.stream(),
-            Places.all().stream().filter(place -> !codes.contains(String.valueOf(place.code()))))
+            CloudRegions.all().stream()
+                .filter(place -> !codes.contains(String.valueOf(place.code()))))
         .toList();
   }
 

@@ -6,13 +6,13 @@ import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import java.util.List;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEditor;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.NodeRight;
-import org.failoverdashboard.regions.api.NodeRights;
-import org.failoverdashboard.regions.api.Stored;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.Stored;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
+import org.failoverdashboard.regions.api.postgres.NodeRights;
 
 /** The form of a node, new or declared before. */
 @Named("nodePage")

@@ -5,9 +5,9 @@ import jakarta.enterprise.context.RequestScoped;
 import jakarta.faces.context.FacesContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEditor;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.edits.RegionForm;
 
 /** The form of a region, new or declared before. */
 @Named("regionPage")

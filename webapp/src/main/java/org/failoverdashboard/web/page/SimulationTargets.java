@@ -6,15 +6,15 @@ import jakarta.faces.model.SelectItemGroup;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.SimulationTarget;
-import org.failoverdashboard.monitoring.api.SimulationTarget.OfLink;
-import org.failoverdashboard.monitoring.api.SimulationTarget.OfNode;
-import org.failoverdashboard.monitoring.api.SimulationTarget.OfRegion;
-import org.failoverdashboard.monitoring.api.Simulations;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfLink;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfNode;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget.OfRegion;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Region;
 
 /** Everywhere that something can be simulated, as choices of a form. */
 @RequestScoped

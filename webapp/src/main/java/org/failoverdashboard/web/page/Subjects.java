@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.failoverdashboard.web.act.Moves;

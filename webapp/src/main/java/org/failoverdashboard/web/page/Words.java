@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.Amounts;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /** Numbers and times on pages that the server draws, as people read them. */

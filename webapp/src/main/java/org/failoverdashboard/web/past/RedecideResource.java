@@ -17,13 +17,12 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecisions;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.PolicyChanges;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.act.DecisionItem;
 import org.jspecify.annotations.Nullable;
 
@@ -73,10 +72,10 @@ public class RedecideResource {
       throw new InvalidInputException("policy", "says nothing; name at least one value to change");
     }
     // What is wrong with it is told even where nothing was recorded.
-    PolicyChanges.on(cluster.policy(), policy);
+    policy.over(cluster.policy());
     Span span = Span.read(form.from(), form.to(), LONGEST, time.now());
     Redecision redecision =
-        redecisions.redecide(name, span.from(), span.to(), then -> PolicyChanges.on(then, policy));
+        redecisions.redecide(name, span.from(), span.to(), then -> policy.over(then));
     return RedecisionItem.of(name, redecision);
   }
 

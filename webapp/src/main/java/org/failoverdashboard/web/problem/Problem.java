@@ -2,7 +2,7 @@ package org.failoverdashboard.web.problem;
 
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 
 /**
  * Why a request was not carried out (RFC 9457).

@@ -13,12 +13,12 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
 import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.StaleVersionException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /** Says in a problem document what an exception means to whoever sent the request. */

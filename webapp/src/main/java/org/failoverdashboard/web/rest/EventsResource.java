@@ -20,9 +20,9 @@ import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.UnknownStreamException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

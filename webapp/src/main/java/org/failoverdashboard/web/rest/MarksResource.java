@@ -15,10 +15,10 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.history.api.charts.Mark;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** What is written into the charts of a cluster, and beside them. */
 @Path("clusters/{cluster}/marks")

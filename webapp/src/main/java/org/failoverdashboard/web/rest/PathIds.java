@@ -1,7 +1,7 @@
 package org.failoverdashboard.web.rest;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 
 /** Ids that stand in addresses. */
 public final class PathIds {

@@ -16,8 +16,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.incidents.Reliabilities;
 import org.failoverdashboard.history.api.incidents.Reliability;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

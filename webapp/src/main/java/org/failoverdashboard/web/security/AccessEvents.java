@@ -10,10 +10,10 @@ import java.util.Map;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.api.People;
 import org.failoverdashboard.access.api.Person;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Remembers as events who began a session, and who was not let in. */
 @ApplicationScoped

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.monitoring.api.SharedCounts;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.jspecify.annotations.Nullable;
 

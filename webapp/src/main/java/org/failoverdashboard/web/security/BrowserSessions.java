@@ -13,13 +13,13 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identities;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
 import org.failoverdashboard.access.api.Renewal;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.Sessions.Origin;
 import org.failoverdashboard.access.api.TokenKeys;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.security.Tokens.Groups;
 import org.jspecify.annotations.Nullable;
 

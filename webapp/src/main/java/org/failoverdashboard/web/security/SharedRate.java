@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.monitoring.api.SharedCounts;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * A {@link RequestRate} over all instances together. No request waits for Redis: each instance

@@ -17,12 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLContext;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.Subscriptions;
-import org.failoverdashboard.regions.api.Authorities;
 import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.network.Authorities;
 
 /** Tells a system outside what people may have to act on, where one is named. */
 @Singleton

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.yaml.snakeyaml.LoaderOptions;
 
 /** The whole inventory as one YAML document. Anchors and aliases are refused: no bomb hides. */

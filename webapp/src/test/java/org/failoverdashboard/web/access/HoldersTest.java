@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.Person;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Test;
 
 class HoldersTest {

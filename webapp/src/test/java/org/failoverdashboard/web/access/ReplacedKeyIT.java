@@ -15,7 +15,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.regions.api.SecretTools;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,7 @@ final class ReplacedKeyIT {
         Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("select id, password_encrypted from node")) {
       assertThat(row.next()).isTrue();
-      return SecretTools.sealing(key, null).open(row.getObject(1, UUID.class), row.getBytes(2));
+      return SecretTools.sealer(key, null).open(row.getObject(1, UUID.class), row.getBytes(2));
     }
   }
 }

@@ -13,7 +13,7 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.failoverdashboard.web.act.MoveItem.Outage;
 import org.jspecify.annotations.Nullable;

@@ -17,7 +17,7 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.web.act.MoveItem.Outage;
 import org.junit.jupiter.api.Test;
 

@@ -15,10 +15,10 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Test;
 
 class MovesTest {

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.regions.api.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.junit.jupiter.api.Test;
 
 /**

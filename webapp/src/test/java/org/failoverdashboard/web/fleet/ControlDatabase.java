@@ -18,7 +18,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** The control database of the fleet, and what stands in it: asked past every proxy. */
 final class ControlDatabase implements AutoCloseable {

@@ -27,9 +27,9 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.control.LabControl;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Three observers, each a Liberty with the built WAR, at one control database and one Redis. They

@@ -13,8 +13,8 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The network as one observer has it. The inventory, which all observers share, names hosts that

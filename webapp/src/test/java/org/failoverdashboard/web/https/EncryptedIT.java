@@ -24,7 +24,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.regions.api.Authorities;
+import org.failoverdashboard.regions.api.network.Authorities;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;

@@ -23,8 +23,8 @@ import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The program in a real Liberty with a certificate in files, whose control database and Redis are

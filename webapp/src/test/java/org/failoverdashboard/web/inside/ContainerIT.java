@@ -14,19 +14,19 @@ import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterForm;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEditor;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.Region;
-import org.failoverdashboard.regions.api.RegionForm;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
@@ -46,7 +46,7 @@ class ContainerIT {
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
   @Inject private LiveState live;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
   @Inject private ControlDatabase control;
   @Inject private Time time;
 
@@ -85,8 +85,8 @@ class ContainerIT {
 
   @Test
   void beansOfEveryModuleAreInjected() {
-    assertThat(watching.observer()).isEqualTo("inside");
-    assertThat(watching.all()).isEmpty();
+    assertThat(watches.observer()).isEqualTo("inside");
+    assertThat(watches.all()).isEmpty();
     assertThat(live.clusters()).isEmpty();
     assertThat(inventory.clusters()).isEmpty();
   }
@@ -170,7 +170,7 @@ class ContainerIT {
     editor.edit(clear, WRITE, SOMEBODY);
     assertThat(StandaloneHistory.proveInventory(unshared).told()).isEqualTo("{}");
     patience()
-        .await("nothing to watch", () -> watching.all().isEmpty() && live.clusters().isEmpty());
+        .await("nothing to watch", () -> watches.all().isEmpty() && live.clusters().isEmpty());
   }
 
   @Test

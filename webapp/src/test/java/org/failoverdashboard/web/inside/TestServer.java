@@ -11,8 +11,8 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jboss.arquillian.core.spi.LoadableExtension;
 
 /**

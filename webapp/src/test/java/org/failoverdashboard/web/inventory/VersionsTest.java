@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.problem.VersionRequiredException;
 import org.junit.jupiter.api.Test;
 

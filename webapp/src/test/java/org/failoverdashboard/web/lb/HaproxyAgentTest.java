@@ -7,11 +7,11 @@ import static org.failoverdashboard.web.Clusters.standby;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.web.Clusters;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

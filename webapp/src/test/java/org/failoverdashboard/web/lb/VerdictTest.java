@@ -7,9 +7,9 @@ import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.lb.Verdict.Question;
 import org.junit.jupiter.api.Test;

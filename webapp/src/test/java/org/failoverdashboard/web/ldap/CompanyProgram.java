@@ -10,7 +10,7 @@ import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.access.Browser;
 
 /** The program in a real Liberty, which asks a real LDAP server over TLS. */

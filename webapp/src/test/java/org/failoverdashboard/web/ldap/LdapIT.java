@@ -19,7 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.access.Browser;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;

@@ -6,9 +6,9 @@ import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
 import java.util.UUID;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.web.Clusters;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.web.Clusters;
 import org.failoverdashboard.web.live.Push.Slice;
 import org.failoverdashboard.web.live.status.ClusterStatus;

@@ -32,7 +32,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.failoverdashboard.access.api.ExternalPeople;
 import org.failoverdashboard.access.api.ExternalPerson;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.failoverdashboard.web.oidc.OidcSettings.SettingsReader;

@@ -15,8 +15,8 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 
 /** The program in a real Liberty, whose people sign in at a real Keycloak. */

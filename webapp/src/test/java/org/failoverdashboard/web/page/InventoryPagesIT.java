@@ -10,7 +10,7 @@ import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.web.system.Rest;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;

@@ -14,7 +14,7 @@ import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentReport.NodeLag;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

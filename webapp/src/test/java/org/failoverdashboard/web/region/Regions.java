@@ -17,11 +17,11 @@ import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.fleet.Await;
 
 /**

@@ -21,7 +21,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

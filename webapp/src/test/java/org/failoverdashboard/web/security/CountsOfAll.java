@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.failoverdashboard.monitoring.api.SharedCounts;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
 
 /** What all instances counted, as Redis keeps it, or nothing while it is away. */
 final class CountsOfAll implements SharedCounts {

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Renewal;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.Sessions;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Sessions whose refresh tokens are numbers: each is good once. */

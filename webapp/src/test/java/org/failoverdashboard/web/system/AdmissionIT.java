@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.junit.jupiter.api.Test;
 
 /** Real servers are checked, discovered and asked for their rights over REST. */

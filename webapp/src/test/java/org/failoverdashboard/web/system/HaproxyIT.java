@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.regions.api.Credentials;
+import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 
 /** A system outside that takes what a webhook sends, and answers 204 or whatever it is told to. */
 public final class Inbox implements AutoCloseable {

@@ -18,7 +18,7 @@ import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -16,11 +16,11 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The built WAR in a real Liberty, with a real control database and Redis, watching two real

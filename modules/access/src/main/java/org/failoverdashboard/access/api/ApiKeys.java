@@ -3,9 +3,9 @@ package org.failoverdashboard.access.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
 
 /**
  * Makes and ends keys of programs. Every change is an event, counts at once here and within two

@@ -3,7 +3,7 @@ package org.failoverdashboard.access.api;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /** What people see and do of their own sessions. */

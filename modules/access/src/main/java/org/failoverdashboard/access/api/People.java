@@ -2,9 +2,9 @@ package org.failoverdashboard.access.api;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
 
 /**
  * Reads and changes who may sign in. Every change is an event, and known to every instance within a

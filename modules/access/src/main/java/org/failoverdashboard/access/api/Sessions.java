@@ -67,4 +67,32 @@ public interface Sessions {
 
   /** Whether somebody ended it; from memory. */
   boolean ended(UUID session);
+
+  /**
+   * How a session began at an OpenID provider.
+   *
+   * @param session what the provider calls it ({@code sid}); null where it has no name for it
+   * @param idToken to be shown to the provider when the person signs out
+   */
+  record Origin(String issuer, String subject, @Nullable String session, String idToken) {
+    /** Without the token. */
+    @Override
+    public String toString() {
+      return "Origin[" + issuer + "]";
+    }
+  }
+
+  /**
+   * A provider says that a session of its own is over, or all of a person.
+   *
+   * @param subject null where the session alone is named
+   * @param session what the provider calls it; null for all of the person
+   */
+  record ProviderLogout(String issuer, @Nullable String subject, @Nullable String session) {
+    public ProviderLogout {
+      if (subject == null && session == null) {
+        throw new IllegalArgumentException("neither a person nor a session is named");
+      }
+    }
+  }
 }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.PersonForm;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /** Reads what somebody declares of a person, and says all that is wrong with it at once. */

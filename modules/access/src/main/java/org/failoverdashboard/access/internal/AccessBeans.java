@@ -17,8 +17,8 @@ import org.failoverdashboard.access.domain.Accounts;
 import org.failoverdashboard.access.domain.HashCost;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.access.domain.TemporaryPasswords;
-import org.failoverdashboard.regions.api.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Puts people together. */
 @ApplicationScoped

@@ -12,7 +12,7 @@ import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.domain.Account;
 import org.failoverdashboard.access.domain.Accounts;
 import org.failoverdashboard.access.domain.KeyAccount;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Everybody and every program that may sign in, as last read from the control database. */

@@ -8,8 +8,8 @@ import java.util.Base64;
 import java.util.List;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.api.Role;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Where the configuration names no password and nobody is stored yet, makes one administrator whose

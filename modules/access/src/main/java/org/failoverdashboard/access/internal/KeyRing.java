@@ -12,7 +12,7 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.access.domain.KeySecret;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** The keys of programs as last read from the control database, and which were used since. */
 final class KeyRing {

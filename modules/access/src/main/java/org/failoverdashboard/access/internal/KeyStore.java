@@ -13,8 +13,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.failoverdashboard.access.domain.KeyAccount;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
 /** The keys in the control database; what is told of one is recorded in its transaction. */
 @ApplicationScoped

@@ -16,11 +16,11 @@ import org.failoverdashboard.access.api.NewApiKey;
 import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.access.domain.KeyCheck;
 import org.failoverdashboard.access.domain.KeySecret;
-import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Makes and ends keys. A secret is in memory only while it is made. */
 @ApplicationScoped
@@ -31,7 +31,7 @@ public class StoredApiKeys implements ApiKeys {
   @Inject private KeyRing ring;
   @Inject private Directory directory;
   @Inject private ControlDatabase database;
-  @Inject private AccessEvents events;
+  @Inject private AccessRecorder events;
   @Inject private Ids ids;
   @Inject private Time time;
 

@@ -9,11 +9,11 @@ import org.failoverdashboard.access.api.ExternalPeople.SignIn;
 import org.failoverdashboard.access.api.ExternalPerson;
 import org.failoverdashboard.access.api.Grant;
 import org.failoverdashboard.access.domain.Account;
-import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Keeps people whom another program vouches for among those with passwords. */
 @ApplicationScoped
@@ -21,7 +21,7 @@ public class StoredExternalPeople implements ExternalPeople {
   @Inject private PeopleStore store;
   @Inject private Directory directory;
   @Inject private ControlDatabase database;
-  @Inject private AccessEvents events;
+  @Inject private AccessRecorder events;
   @Inject private Ids ids;
   @Inject private Time time;
 

@@ -14,11 +14,11 @@ import org.failoverdashboard.access.domain.Account;
 import org.failoverdashboard.access.domain.PasswordRules;
 import org.failoverdashboard.access.domain.PersonCheck;
 import org.failoverdashboard.access.domain.TemporaryPasswords;
-import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Changes people: first what was sent is checked, then it is written and told at once. */
@@ -29,7 +29,7 @@ public class StoredPeople implements People {
   @Inject private PasswordHasher hasher;
   @Inject private TemporaryPasswords given;
   @Inject private ControlDatabase database;
-  @Inject private AccessEvents events;
+  @Inject private AccessRecorder events;
   @Inject private Ids ids;
   @Inject private Time time;
 

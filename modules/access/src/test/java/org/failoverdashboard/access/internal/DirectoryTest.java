@@ -16,7 +16,7 @@ import org.failoverdashboard.access.domain.Account;
 import org.failoverdashboard.access.domain.Accounts;
 import org.failoverdashboard.access.domain.Accounts.Admins;
 import org.failoverdashboard.access.domain.HashCost;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package org.failoverdashboard.alerting.api;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** What somebody has to know, as all observers at the control database have it. */
@@ -27,10 +27,12 @@ public interface Alerts {
    * is one with taking the incident that it comes of.
    *
    * @param reason may be left out
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when the reason is too long
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such alert
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when it is over, or theirs
-   *     already
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is too
+   *     long
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     alert
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is over, or
+   *     theirs already
    */
   Alert acknowledge(UUID id, Actor by, @Nullable String reason);
 }

@@ -2,14 +2,14 @@ package org.failoverdashboard.alerting.api;
 
 import java.util.List;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DeclaredBeside;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Who is told of alerts, and who is not for a while. Whatever cannot be taken is refused with
- * {@link org.failoverdashboard.regions.api.InvalidInputException}, what is not there with {@link
- * org.failoverdashboard.regions.api.NotInInventoryException}.
+ * {@link org.failoverdashboard.regions.api.errors.InvalidInputException}, what is not there with
+ * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
  */
 public interface Channels {
   /** What came of a test; what was said is a sentence. */

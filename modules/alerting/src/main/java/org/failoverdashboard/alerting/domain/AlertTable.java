@@ -27,11 +27,11 @@ import org.failoverdashboard.failover.api.Appointment;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.Amounts;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -21,9 +21,9 @@ import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.alerting.api.Silence;
 import org.failoverdashboard.alerting.domain.Notice.Occasion;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * What each channel has to be told now, by what it was told before. So whoever sends next goes on

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Severity;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**

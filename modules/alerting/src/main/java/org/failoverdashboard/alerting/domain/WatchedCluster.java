@@ -1,8 +1,8 @@
 package org.failoverdashboard.alerting.domain;
 
-import static org.failoverdashboard.monitoring.api.NodeState.LAGGING;
-import static org.failoverdashboard.monitoring.api.NodeState.MAINTENANCE;
-import static org.failoverdashboard.monitoring.api.NodeState.STREAMING;
+import static org.failoverdashboard.monitoring.api.views.NodeState.LAGGING;
+import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
+import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 
 import java.time.Duration;
 import java.util.List;
@@ -12,9 +12,9 @@ import org.failoverdashboard.alerting.domain.AlertKind.Hit;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**

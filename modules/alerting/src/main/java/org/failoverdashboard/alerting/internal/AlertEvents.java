@@ -2,11 +2,11 @@ package org.failoverdashboard.alerting.internal;
 
 import java.util.Map;
 import org.failoverdashboard.alerting.api.Alert;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.CurrentRequest;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.CurrentRequest;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Says in history what becomes of alerts, and of those who are to hear them. */
 final class AlertEvents {

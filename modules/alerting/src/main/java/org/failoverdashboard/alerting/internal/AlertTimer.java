@@ -18,7 +18,7 @@ import java.lang.System.Logger.Level;
 import org.failoverdashboard.alerting.domain.Pace;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Looks again and again whether somebody has to know something, and has them told. */
 @Singleton

@@ -32,12 +32,12 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.RedisHealth;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ public class AlertWatch {
   private static final int RECENT = 500;
 
   private LiveState live;
-  private Watching watching;
+  private ClusterWatches watches;
   private ReadinessService readying;
   private Incidents incidents;
   private Charts charts;
@@ -83,7 +83,7 @@ public class AlertWatch {
   @Inject
   AlertWatch(
       LiveState live,
-      Watching watching,
+      ClusterWatches watches,
       ReadinessService readying,
       Incidents incidents,
       Charts charts,
@@ -98,7 +98,7 @@ public class AlertWatch {
       Channels channels,
       Time time) {
     this.live = live;
-    this.watching = watching;
+    this.watches = watches;
     this.readying = readying;
     this.incidents = incidents;
     this.charts = charts;
@@ -174,7 +174,7 @@ public class AlertWatch {
                     readying.of(view.id()).orElse(null),
                     byCluster.getOrDefault(view.name(), List.of()),
                     view.primary() == null ? null : usual.get(view.primary()),
-                    watching.commitTime(view.id(), time.nanoTime()).orElse(null)))
+                    watches.commitTime(view.id(), time.nanoTime()).orElse(null)))
             .toList(),
         all,
         braking.state().storm(),

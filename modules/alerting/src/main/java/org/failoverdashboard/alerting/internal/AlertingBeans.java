@@ -19,15 +19,15 @@ import org.failoverdashboard.alerting.domain.NoticeBodies;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.history.api.incidents.IncidentNotes;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Authorities;
+import org.failoverdashboard.monitoring.api.sharing.Sights;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Puts alerting together and offers it for injection. */
 @ApplicationScoped

@@ -21,9 +21,9 @@ import org.failoverdashboard.alerting.domain.Notice;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.failover.api.RunningObserver;
-import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sharing.Sights;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

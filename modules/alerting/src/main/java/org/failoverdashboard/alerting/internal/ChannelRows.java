@@ -23,8 +23,8 @@ import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Silence;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notice;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /** Channels, routes and silences as rows of the control database, and who was told of what. */
@@ -81,12 +81,12 @@ final class ChannelRows {
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
   private final ObjectMapper json;
-  private final Sealing sealing;
+  private final Sealer sealer;
 
   @Inject
-  ChannelRows(ObjectMapper json, Sealing sealing) {
+  ChannelRows(ObjectMapper json, Sealer sealer) {
     this.json = json;
-    this.sealing = sealing;
+    this.sealer = sealer;
   }
 
   List<Channel> all(Connection connection) throws SQLException {
@@ -127,7 +127,7 @@ final class ChannelRows {
         name,
         target.type().name(),
         shown,
-        sealing.seal(id, written(target)),
+        sealer.seal(id, written(target)),
         now);
   }
 
@@ -139,7 +139,7 @@ final class ChannelRows {
         if (!row.next()) {
           throw new SQLException("the channel is gone");
         }
-        return read(sealing.open(channel, row.getBytes(1)), ChannelTarget.class);
+        return read(sealer.open(channel, row.getBytes(1)), ChannelTarget.class);
       }
     }
   }

@@ -18,14 +18,14 @@ import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.ScopeCheck;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DeclaredBeside;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.InventoryChange;
-import org.failoverdashboard.regions.api.InventoryChange.Action;
-import org.failoverdashboard.regions.api.InventoryChange.FieldChange;
-import org.failoverdashboard.regions.api.InventoryChange.What;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
+import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.What;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** Channels and routes of a document, by the same checks as those of a page or of REST. */

@@ -27,13 +27,13 @@ import org.failoverdashboard.alerting.domain.Notice;
 import org.failoverdashboard.alerting.domain.Notices;
 import org.failoverdashboard.alerting.domain.RouteTable;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,8 +10,8 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notice;
 import org.failoverdashboard.alerting.domain.NoticeBodies;
-import org.failoverdashboard.regions.api.NoServers;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a notice to a channel, whatever takes it there. */
@@ -36,7 +36,8 @@ final class NoticeSender {
    * elsewhere since it was saved.
    */
   static Optional<String> refusal(ChannelTarget target) {
-    return Optional.ofNullable(URI.create(target.address()).getHost()).flatMap(NoServers::refusal);
+    return Optional.ofNullable(URI.create(target.address()).getHost())
+        .flatMap(ForbiddenAddresses::refusal);
   }
 
   /**

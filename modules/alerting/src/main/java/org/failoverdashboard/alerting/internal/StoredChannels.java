@@ -37,16 +37,16 @@ import org.failoverdashboard.alerting.domain.Notices;
 import org.failoverdashboard.alerting.domain.RouteTable;
 import org.failoverdashboard.alerting.domain.ScopeCheck;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DeclaredBeside;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Reasons;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.text.Reasons;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Channels, routes and silences in the control database: each change and its event together. */

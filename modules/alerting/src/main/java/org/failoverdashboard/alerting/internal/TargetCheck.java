@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.ChannelForm;
 import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /** Reads where somebody wants alerts to be sent, and says what is wrong with it. */

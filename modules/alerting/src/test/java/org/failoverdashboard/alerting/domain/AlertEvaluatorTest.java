@@ -1,7 +1,7 @@
 package org.failoverdashboard.alerting.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.failoverdashboard.monitoring.api.NodeState.PRIMARY;
+import static org.failoverdashboard.monitoring.api.views.NodeState.PRIMARY;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,10 +15,10 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incident.Holder;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -10,17 +10,17 @@ import static org.failoverdashboard.core.api.IncidentPhase.BLOCKED;
 import static org.failoverdashboard.core.api.IncidentPhase.CONFIRMED;
 import static org.failoverdashboard.core.api.IncidentPhase.SUSPECTED;
 import static org.failoverdashboard.core.api.IncidentPhase.WRITABLE;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.DEGRADED;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.FOLLOWING;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.HEALTHY;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.PRIMARY_DEAD;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.PRIMARY_SUSPECTED;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.TWO_PRIMARIES;
-import static org.failoverdashboard.monitoring.api.Diagnosis.Kind.WRITES_STALLED;
-import static org.failoverdashboard.monitoring.api.NodeState.DOWN;
-import static org.failoverdashboard.monitoring.api.NodeState.MAINTENANCE;
-import static org.failoverdashboard.monitoring.api.NodeState.PRIMARY;
-import static org.failoverdashboard.monitoring.api.NodeState.STREAMING;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.DEGRADED;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.FOLLOWING;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.HEALTHY;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.PRIMARY_DEAD;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.PRIMARY_SUSPECTED;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.TWO_PRIMARIES;
+import static org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind.WRITES_STALLED;
+import static org.failoverdashboard.monitoring.api.views.NodeState.DOWN;
+import static org.failoverdashboard.monitoring.api.views.NodeState.MAINTENANCE;
+import static org.failoverdashboard.monitoring.api.views.NodeState.PRIMARY;
+import static org.failoverdashboard.monitoring.api.views.NodeState.STREAMING;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -43,10 +43,10 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.RunningObserver;
 import org.failoverdashboard.history.api.charts.Charts.Usual;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -469,7 +469,7 @@ class AlertTableTest {
   }
 
   private static WatchedCluster three(
-      org.failoverdashboard.monitoring.api.NodeState second, Duration lag) {
+      org.failoverdashboard.monitoring.api.views.NodeState second, Duration lag) {
     NodeView[] nodes = {
       node("orders", 1, "a", PRIMARY, null),
       node("orders", 2, "b", second, Duration.ZERO),

@@ -10,12 +10,12 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** What is seen, for tests: clusters of two nodes, {@code NAME-1} in region a and another in b. */

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.failoverdashboard.alerting.domain.AlertEvaluator.AlertChange;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.alerting.api.Route;
 import org.failoverdashboard.alerting.api.Scope;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.junit.jupiter.api.Test;
 
 class ScopeCheckTest {

@@ -31,10 +31,10 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.SecretTools;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -54,7 +54,7 @@ class AlertWatchTest {
     AlertWatch watch =
         new AlertWatch(
             asked(LiveState.class, () -> List.of(orders)),
-            asked(Watching.class, () -> Optional.of(commit)),
+            asked(ClusterWatches.class, () -> Optional.of(commit)),
             asked(ReadinessService.class, Optional::empty),
             asked(Incidents.class, List::of),
             asked(
@@ -91,7 +91,7 @@ class AlertWatchTest {
     String key = Base64.getEncoder().encodeToString(new byte[32]);
     return new StoredAlerts(
         new Transactions(new PGSimpleDataSource(), new ReadyDatabase()),
-        new ChannelRows(new JsonMapper(), SecretTools.sealing(key, null)),
+        new ChannelRows(new JsonMapper(), SecretTools.sealer(key, null)),
         List::of,
         (_, _) -> {},
         (_, _) -> {},

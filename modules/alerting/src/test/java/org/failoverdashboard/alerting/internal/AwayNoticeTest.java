@@ -19,10 +19,10 @@ import org.failoverdashboard.alerting.domain.Fleets;
 import org.failoverdashboard.alerting.domain.NoticeBodies;
 import org.failoverdashboard.failover.api.RunningObserver;
 import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Sight;
-import org.failoverdashboard.regions.api.Authorities;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.sharing.Sight;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.network.Authorities;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

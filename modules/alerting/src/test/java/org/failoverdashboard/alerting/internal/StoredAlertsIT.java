@@ -21,15 +21,15 @@ import org.failoverdashboard.alerting.domain.AlertTable;
 import org.failoverdashboard.history.api.incidents.Incident.Holder;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.SecretTools;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,7 +60,7 @@ class StoredAlertsIT {
     alerts =
         new StoredAlerts(
             new Transactions(control.dataSource(), new ReadyDatabase()),
-            new ChannelRows(new JsonMapper(), SecretTools.sealing(key, null)),
+            new ChannelRows(new JsonMapper(), SecretTools.sealer(key, null)),
             List::of,
             (_, events) -> told.addAll(events),
             (alert, by) -> taken.add(by.name() + " " + alert.key()),

@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * One thread that reads for many listeners, so that the listeners cost little beside the program.

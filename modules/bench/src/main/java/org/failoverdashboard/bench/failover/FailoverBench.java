@@ -22,10 +22,10 @@ import org.failoverdashboard.launcher.Ending;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.PolicyForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /**
  * {@code ./failover bench failover}: in each run something befalls the primary while clients

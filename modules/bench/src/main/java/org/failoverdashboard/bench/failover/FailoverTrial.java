@@ -23,7 +23,7 @@ import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.lab.writers.LocalWriters;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** One blow to the primary, and everything until the cluster is whole again. */
 final class FailoverTrial {

@@ -15,7 +15,7 @@ import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,11 +19,11 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.UuidV7;
 
 /** One run of the benchmark of history against one database. */
 final class HistoryTrial {

@@ -24,10 +24,10 @@ import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.UuidV7;
 
 /**
  * Kills the real program and its control database by turns, at random moments, while people are

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.bench.servers.NodeServers;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /** What the program is told to watch: regions with one cluster of one node each. */
 final class InventoryDocument {

@@ -1,7 +1,7 @@
 package org.failoverdashboard.bench.servers;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * What answers behind the addresses of many nodes: a few servers for all of them, and for each node

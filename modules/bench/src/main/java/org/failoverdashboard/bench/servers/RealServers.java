@@ -11,7 +11,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Real PostgreSQL servers, which take their part of this machine. */
 final class RealServers implements NodeServers {

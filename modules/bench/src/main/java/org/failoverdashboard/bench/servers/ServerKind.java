@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** What {@code --servers} names: who answers the probes. */
 public enum ServerKind {

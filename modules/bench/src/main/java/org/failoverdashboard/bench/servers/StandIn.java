@@ -1,8 +1,8 @@
 package org.failoverdashboard.bench.servers;
 
 import java.time.Instant;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What a healthy primary without standbys would say of itself. Only its being read-only is changed

@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.embedded.PortAllocator;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Servers that speak PostgreSQL's protocol and say what a healthy primary would, from one thread of

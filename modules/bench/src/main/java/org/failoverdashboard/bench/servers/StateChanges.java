@@ -2,7 +2,7 @@ package org.failoverdashboard.bench.servers;
 
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Once a second one server changes between taking writes and not. Each of its nodes shows that at

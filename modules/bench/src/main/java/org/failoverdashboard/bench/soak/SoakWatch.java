@@ -10,7 +10,7 @@ import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Asks the program all the time what it thinks of the clusters, and counts. */
 final class SoakWatch {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.util.zip.Deflater;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

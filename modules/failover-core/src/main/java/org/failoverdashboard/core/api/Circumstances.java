@@ -2,7 +2,7 @@ package org.failoverdashboard.core.api;
 
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

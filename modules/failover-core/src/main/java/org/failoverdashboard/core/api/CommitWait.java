@@ -2,9 +2,9 @@ package org.failoverdashboard.core.api;
 
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * What the old primary's commits waited for before they were acknowledged, as last seen.

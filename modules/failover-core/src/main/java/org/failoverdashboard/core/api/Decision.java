@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.domain.Candidates;
 import org.failoverdashboard.core.domain.Obstacles;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**

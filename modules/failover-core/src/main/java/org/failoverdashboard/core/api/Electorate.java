@@ -3,10 +3,10 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

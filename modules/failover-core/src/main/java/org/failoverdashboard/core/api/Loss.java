@@ -3,8 +3,8 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Amounts;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.text.Amounts;
 
 /** What a promotion may lose of what the old primary had acknowledged. */
 public sealed interface Loss {

@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.api;
 
 import java.util.Set;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

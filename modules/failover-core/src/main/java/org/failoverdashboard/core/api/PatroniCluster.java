@@ -3,9 +3,9 @@ package org.failoverdashboard.core.api;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

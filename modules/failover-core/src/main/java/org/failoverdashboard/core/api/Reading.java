@@ -1,9 +1,9 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,13 +8,13 @@ import java.util.function.Predicate;
 import org.failoverdashboard.core.domain.Facts;
 import org.failoverdashboard.core.domain.Quorum;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Succession;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package org.failoverdashboard.core.api;
 
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** What one observer makes of a cluster, recently enough to count. */
 public record Vote(String observer, Diagnosis.Kind diagnosis) {

@@ -12,14 +12,14 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Order;
 import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.DailyHours;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.DailyHours;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /** Who may be promoted, and in which order. */

@@ -10,14 +10,14 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.text.Amounts;
 
 /**
  * Whether the writes of a main cluster may go to its standby cluster, and how far they are. Both

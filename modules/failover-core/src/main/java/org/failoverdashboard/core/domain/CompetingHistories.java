@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Order;
 import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Lineage;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Lineage;
 
 /**
  * Competing histories: a standby that has followed a timeline which the published primary never was

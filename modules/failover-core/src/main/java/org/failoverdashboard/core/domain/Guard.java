@@ -17,13 +17,13 @@ import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.api.Vote;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /** The guards: each is a reason not to fail over although the primary is dead. */

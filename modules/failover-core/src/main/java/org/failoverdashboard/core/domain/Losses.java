@@ -11,13 +11,13 @@ import org.failoverdashboard.core.api.CommitWait;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Reading;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,13 +12,13 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Succession;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** What the checks that are tried all the time change about a decision. */
 public final class ReadinessRules {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package org.failoverdashboard.core.domain;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
  * Whether a failover that somebody ordered has to be approved by another person: where the policy

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.domain.FleetView.Loss;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,7 +11,7 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a switchover that somebody ordered may begin, and to which standby. */

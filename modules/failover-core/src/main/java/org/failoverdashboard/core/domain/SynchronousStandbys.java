@@ -9,9 +9,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.api.CommitWait;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.monitoring.api.SynchronousSetting;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * For how many of which receivers a commit of the old primary waited.

@@ -4,8 +4,8 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Electorate;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

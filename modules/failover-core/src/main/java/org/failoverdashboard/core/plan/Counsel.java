@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** What a failover that is under way needs to know of the cluster's supervision. */
 public interface Counsel {

@@ -18,10 +18,10 @@ import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.domain.Candidates;
-import org.failoverdashboard.regions.api.ConnectionString;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package org.failoverdashboard.core.plan;
 
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** How carrying out a failover ended. */

@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 import java.util.Collection;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Who is told how a failover goes on; returns at once. */

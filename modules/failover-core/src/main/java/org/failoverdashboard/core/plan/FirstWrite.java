@@ -3,7 +3,7 @@ package org.failoverdashboard.core.plan;
 import java.util.Collection;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.domain.Losses;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * The proof that the new primary takes writes.

@@ -2,7 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.plan;
 
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** Who is told, beside what a failover tells, how a switchover goes on; returns at once. */
 public interface SwitchoverReport extends FailoverReport {

@@ -2,7 +2,7 @@ package org.failoverdashboard.core.plan;
 
 import java.util.Collection;
 import java.util.Map;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Does the same with several servers at once. */
 public interface Together {

@@ -11,10 +11,10 @@ import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.monitoring.api.SynchronousSetting;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** For whom commits wait, and for whom they would after a failover. */
 final class CommitWaits {

@@ -3,8 +3,8 @@ package org.failoverdashboard.core.readiness;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeRight;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,10 +13,10 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.Response;
-import org.failoverdashboard.regions.api.WaitingList;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.postgres.QuorumList;
 
 /** Where the primary and its commits are less protected than one would think. Forbids nothing. */
 final class ProtectionChecks {
@@ -239,7 +239,7 @@ final class ProtectionChecks {
   private static Stream<Hit> outdatedList(ClusterFacts facts) {
     return facts.primary().stream()
         .flatMap(primary ->
-            WaitingList.nodes(primary.setting(CommitWaits.NAMES)).stream()
+            QuorumList.nodes(primary.setting(CommitWaits.NAMES)).stream()
                 .flatMap(listed -> difference(listed, today(facts, primary.node())))
                 .map(what -> Hit.on(primary, what, primary.node().address().toString())));
   }
@@ -247,7 +247,7 @@ final class ProtectionChecks {
   /** Whether the nodes of today are too few for the order to be given again. */
   private static boolean areTooFew(ClusterFacts facts) {
     return facts.primary().stream()
-        .anyMatch(primary -> today(facts, primary.node()).size() - 1 < WaitingList.FEWEST_STANDBYS);
+        .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumList.FEWEST_STANDBYS);
   }
 
   /** Those that may lead, and the one that does. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.domain.StandbyName;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** What keeps standbys and the old primary from following a new primary. */
 final class RejoinChecks {

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.Network;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.Network;
 
 /**
  * Whom a standby would let in, to stream from it or as a client. The first line of pg_hba.conf that

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.RightQuestions;
+import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
 /** What forbids a switchover, though it would not stop a failover. */
 final class SwitchoverChecks {

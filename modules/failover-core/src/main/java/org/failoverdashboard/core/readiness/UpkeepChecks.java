@@ -10,7 +10,7 @@ import java.util.List;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
-import org.failoverdashboard.regions.api.RightQuestions;
+import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
 /** Archives, slots, certificates and the like that need looking after. Forbids nothing. */
 final class UpkeepChecks {

@@ -9,8 +9,8 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**

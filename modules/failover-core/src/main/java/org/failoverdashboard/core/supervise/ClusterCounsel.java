@@ -9,10 +9,10 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.domain.Guard;
 import org.failoverdashboard.core.plan.Counsel;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Answers a failover from what is seen of its cluster now. */
 final class ClusterCounsel implements Counsel {
@@ -42,7 +42,7 @@ final class ClusterCounsel implements Counsel {
 
   @Override
   public Optional<Veto> objection(Electorate electorate) {
-    return means.watching().cluster(cluster).stream()
+    return means.watches().cluster(cluster).stream()
         .flatMap(seen -> Guard.objections(situation.glance(seen)).stream())
         .filter(veto -> !electorate.lifted(veto.guard()))
         .findFirst();
@@ -71,17 +71,17 @@ final class ClusterCounsel implements Counsel {
   }
 
   private Node look(Node node) throws InterruptedException {
-    means.watching().look(cluster, List.of(node), TESTIMONY);
+    means.watches().look(cluster, List.of(node), TESTIMONY);
     return node;
   }
 
   @Override
   public void streams(Node standby, Node promoted) {
-    means.watching().streams(cluster, standby.id(), promoted.replicationAddress());
+    means.watches().streams(cluster, standby.id(), promoted.replicationAddress());
   }
 
   private Verdict verdict(Node promoted) throws InterruptedException {
-    ClusterObserved now = means.watching().cluster(cluster).orElse(null);
+    ClusterObserved now = means.watches().cluster(cluster).orElse(null);
     if (now == null) {
       return Verdict.OPEN;
     }
@@ -91,10 +91,10 @@ final class ClusterCounsel implements Counsel {
             .map(NodeObservations::node)
             .filter(node -> !node.equals(promoted))
             .toList();
-    means.watching().look(cluster, witnesses, TESTIMONY);
+    means.watches().look(cluster, witnesses, TESTIMONY);
     ClusterObserved seen =
         PromotedNode.seen(
-            means.watching(), means.watching().cluster(cluster).orElse(now), promoted.id());
+            means.watches(), means.watches().cluster(cluster).orElse(now), promoted.id());
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,
           DEGRADED,

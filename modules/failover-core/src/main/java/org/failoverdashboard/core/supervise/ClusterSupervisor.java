@@ -1,6 +1,6 @@
 package org.failoverdashboard.core.supervise;
 
-import static org.failoverdashboard.monitoring.api.FailureKind.Meaning.DEAD_AFTER_SILENCE;
+import static org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning.DEAD_AFTER_SILENCE;
 
 import java.time.Duration;
 import java.util.List;
@@ -31,14 +31,14 @@ import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.Orders;
 import org.failoverdashboard.core.supervise.orders.PatroniRun;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Decides about one cluster for one observer whenever something was observed of it, and carries the
@@ -225,14 +225,14 @@ public final class ClusterSupervisor {
 
   /** Makes one decision and carries it out. */
   public Next consider() throws InterruptedException {
-    ClusterObserved seen = means.watching().cluster(cluster).orElse(null);
+    ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
     if (seen == null) {
       return Next.WHEN_WOKEN;
     }
     state.inherit();
     situation.testify(seen);
     PlacedOrder naming = orders.naming().orElse(null);
-    means.watching().leaveAlone(cluster, preflight.lately(cluster).watchedOnly());
+    means.watches().leaveAlone(cluster, preflight.lately(cluster).watchedOnly());
     boolean wait = state.hesitation().tooSoon() && naming == null;
     Claim begun = wait ? null : resumption.take().orElse(null);
     if (begun != null) {
@@ -352,9 +352,9 @@ public final class ClusterSupervisor {
             .filter(node -> node.current().isPresent())
             .map(NodeObservations::node)
             .toList();
-    means.watching().look(cluster, witnesses, TESTIMONY);
+    means.watches().look(cluster, witnesses, TESTIMONY);
     long asking =
-        means.watching().all().stream()
+        means.watches().all().stream()
             .filter(other -> other.diagnosis().kind() == Kind.PRIMARY_SUSPECTED)
             .count();
     long pause = BETWEEN_QUESTIONS.multipliedBy(Math.clamp(asking, 1, MOST_ASKING)).toNanos();
@@ -484,12 +484,12 @@ public final class ClusterSupervisor {
 
   /** Decides and acts as if the primary died now, or had to move, without any effect. */
   public void rehearse() throws InterruptedException {
-    ClusterObserved seen = means.watching().cluster(cluster).orElse(null);
+    ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
     if (seen == null) {
       return;
     }
     Snapshot snapshot = situation.snapshot(seen);
-    Rehearsal.ofLoss(snapshot, means.watching(), means.time());
+    Rehearsal.ofLoss(snapshot, means.watches(), means.time());
     Optional<Electorate> electorate = Facts.electorate(snapshot);
     if (electorate.isPresent()) {
       Rehearsal.of(electorate.get(), means.together(), means.time());

@@ -18,15 +18,15 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.ConnectionString;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /** Brings records and servers together where they differ about who is the primary. */
@@ -128,7 +128,7 @@ public final class Corrections {
 
   /** One that could not be fenced still takes writes: the rules say so, and nobody else is let. */
   private boolean writesNowhere(Cluster cluster) {
-    return means.watching().cluster(cluster.id()).stream()
+    return means.watches().cluster(cluster.id()).stream()
         .flatMap(seen -> seen.observations().nodes().stream())
         .noneMatch(NodeObservations::takesWrites);
   }
@@ -169,7 +169,7 @@ public final class Corrections {
     }
     ClusterObservations seen = snapshot.observations();
     NodeObservations primary = seen.primary().orElseThrow();
-    means.watching().look(seen.cluster().id(), List.of(primary.node()), TESTIMONY);
+    means.watches().look(seen.cluster().id(), List.of(primary.node()), TESTIMONY);
     OptionalLong term = termOfQuiescing(seen.cluster().id());
     if (term.isEmpty() || !adopt(snapshot, decision, token)) {
       return;
@@ -180,7 +180,7 @@ public final class Corrections {
     } catch (ServerException notNow) {
       hesitation.begin();
     }
-    means.watching().look(seen.cluster().id(), List.of(primary.node()), TESTIMONY);
+    means.watches().look(seen.cluster().id(), List.of(primary.node()), TESTIMONY);
   }
 
   /**
@@ -217,7 +217,7 @@ public final class Corrections {
       } catch (ServerException notNow) {
         // It is tried again.
       }
-      means.watching().look(seen.cluster().id(), List.of(primary), TESTIMONY);
+      means.watches().look(seen.cluster().id(), List.of(primary), TESTIMONY);
     }
     left = now.until(means.time().nanoTime());
   }
@@ -255,8 +255,8 @@ public final class Corrections {
 
   private boolean everyStandbyStreams(Cluster cluster) throws InterruptedException {
     long now = means.time().nanoTime();
-    means.watching().look(cluster.id(), cluster.nodes(), TESTIMONY);
-    return means.watching().cluster(cluster.id()).stream()
+    means.watches().look(cluster.id(), cluster.nodes(), TESTIMONY);
+    return means.watches().cluster(cluster.id()).stream()
         .flatMap(seen -> seen.observations().others().stream())
         .allMatch(standby -> standby.answeredSince(now) && standby.streamedSince(now));
   }
@@ -308,13 +308,13 @@ public final class Corrections {
       if (means.time().nanoTime() - begun >= TAKEN_UP.toNanos()) {
         throw new ServerException(false, primary.name() + " does not take up its new settings");
       }
-      means.watching().look(cluster.id(), List.of(primary), TESTIMONY);
+      means.watches().look(cluster.id(), List.of(primary), TESTIMONY);
       means.time().sleep(BETWEEN_LOOKS);
     }
   }
 
   private boolean seenToAwait(ClusterId cluster, String names) {
-    return means.watching().cluster(cluster).stream()
+    return means.watches().cluster(cluster).stream()
         .flatMap(seen -> awaited(seen.observations()).stream())
         .anyMatch(names::equals);
   }
@@ -345,7 +345,7 @@ public final class Corrections {
   /** What the published primary said last. */
   private Optional<ServerState> published(ClusterId cluster) {
     return means
-        .watching()
+        .watches()
         .cluster(cluster)
         .flatMap(seen -> seen.observations().primary())
         .flatMap(NodeObservations::current);
@@ -393,7 +393,7 @@ public final class Corrections {
     } catch (LedgerException notNow) {
       hesitation.begin();
     }
-    means.watching().look(cluster.id(), List.of(stray), TESTIMONY);
+    means.watches().look(cluster.id(), List.of(stray), TESTIMONY);
   }
 
   /** Whoever was paused between the record and the effect records again, and may not any more. */

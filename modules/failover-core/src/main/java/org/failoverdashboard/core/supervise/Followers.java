@@ -17,15 +17,15 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ConnectionString;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**

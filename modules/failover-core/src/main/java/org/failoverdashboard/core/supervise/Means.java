@@ -12,14 +12,14 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.core.supervise.orders.Patroni;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** What the supervision of one cluster sees and acts with: every way out of the pure core. */
 public record Means(
-    Watching watching,
+    ClusterWatches watches,
     Records records,
     Leadership leadership,
     Servers servers,
@@ -31,7 +31,7 @@ public record Means(
 
   /** Of clusters that no Patroni decides about. */
   public Means(
-      Watching watching,
+      ClusterWatches watches,
       Records records,
       Leadership leadership,
       Servers servers,
@@ -39,7 +39,7 @@ public record Means(
       Journal journal,
       Time time,
       Patience patience) {
-    this(watching, records, leadership, servers, together, journal, time, patience, Patroni.NONE);
+    this(watches, records, leadership, servers, together, journal, time, patience, Patroni.NONE);
   }
 
   Failover failover(Claim claim, FailoverReport report, Counsel counsel) {
@@ -51,6 +51,6 @@ public record Means(
   }
 
   public Actor observer() {
-    return Actor.observer(watching.observer());
+    return Actor.observer(watches.observer());
   }
 }

@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.supervise;
 
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Tries what would have to be done, without doing it. */
 public interface Preflight {

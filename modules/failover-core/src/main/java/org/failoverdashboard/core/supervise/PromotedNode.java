@@ -1,15 +1,15 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.List;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * What is seen of a node that was promoted and is not published yet: the same as of a primary.
@@ -22,9 +22,9 @@ public final class PromotedNode {
   private PromotedNode() {}
 
   /** What is seen, were that node the primary. */
-  public static ClusterObserved seen(Watching watching, ClusterObserved now, NodeId node) {
+  public static ClusterObserved seen(ClusterWatches watches, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
-    Diagnosis diagnosis = watching.diagnosisOf(then);
+    Diagnosis diagnosis = watches.diagnosisOf(then);
     boolean dead = diagnosis.kind() == Diagnosis.Kind.PRIMARY_SUSPECTED && refusesAll(then);
     return new ClusterObserved(then, dead ? dead(diagnosis) : diagnosis);
   }

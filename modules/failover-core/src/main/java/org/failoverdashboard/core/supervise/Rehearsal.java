@@ -26,20 +26,20 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Precedence;
 import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Observation;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ final class Rehearsal {
   private Rehearsal() {}
 
   /** All that comes before the claim: the witnesses, the rules, the turn, the incident. */
-  static void ofLoss(Snapshot snapshot, Watching watching, Time time) {
+  static void ofLoss(Snapshot snapshot, ClusterWatches watches, Time time) {
     ClusterObservations lost = snapshot.observations();
     for (NodeObservations node : snapshot.observations().nodes()) {
       ProbeResult result =
@@ -65,7 +65,7 @@ final class Rehearsal {
           lost.after(
               new Observation(node.node().id(), "", time.now(), snapshot.nowNanos(), result));
     }
-    Diagnosis diagnosis = watching.diagnosisOf(lost);
+    Diagnosis diagnosis = watches.diagnosisOf(lost);
     new Snapshot(lost, diagnosis, snapshot.votes(), snapshot.circumstances(), snapshot.nowNanos())
         .decide();
     Decision decision = snapshot.ifPrimaryDied().decide();

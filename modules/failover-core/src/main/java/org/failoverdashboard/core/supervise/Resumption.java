@@ -17,19 +17,19 @@ import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Succession;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -159,7 +159,7 @@ final class Resumption {
     learnt = claim.id();
     for (Node standby : claim.electorate().standbys()) {
       HostPort from = old.node().replicationAddress();
-      means.watching().streams(seen.cluster().id(), standby.id(), from);
+      means.watches().streams(seen.cluster().id(), standby.id(), from);
     }
   }
 
@@ -241,14 +241,14 @@ final class Resumption {
     NodeObservations old = before.observations().node(claim.electorate().oldPrimary()).orElse(null);
     if (old != null && old.current().filter(WaitForNobody::fences).isPresent()) {
       // The last try may have opened it again.
-      means.watching().look(before.observations().cluster().id(), List.of(old.node()), LOOK);
+      means.watches().look(before.observations().cluster().id(), List.of(old.node()), LOOK);
       seen = state.observed().orElse(before);
     }
     if (withoutIt(claim, progress, seen).isPresent()) {
       // The last looks may be from before the standbys were cut.
       long now = means.time().nanoTime();
       Cluster cluster = before.observations().cluster();
-      means.watching().look(cluster.id(), cluster.nodes(), LOOK);
+      means.watches().look(cluster.id(), cluster.nodes(), LOOK);
       seen = state.observed().orElse(before);
       Optional<SupervisedCluster.Course> without =
           withoutIt(claim, progress, heardSince(now, seen));
@@ -467,7 +467,7 @@ final class Resumption {
                 node.id().equals(progress.promoting())
                     || node.id().equals(claim.electorate().oldPrimary()))
             .toList();
-    means.watching().look(cluster.id(), both, LOOK);
+    means.watches().look(cluster.id(), both, LOOK);
     List<NodeObservations> fresh =
         state.observed().stream()
             .flatMap(seen -> seen.observations().nodes().stream())

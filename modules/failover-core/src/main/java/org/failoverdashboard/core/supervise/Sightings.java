@@ -1,22 +1,22 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.function.Function;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** What this observer has seen of a cluster's nodes, as far as acting on them needs it. */
 public final class Sightings {
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final ClusterId cluster;
 
-  public Sightings(Watching watching, ClusterId cluster) {
-    this.watching = watching;
+  public Sightings(ClusterWatches watches, ClusterId cluster) {
+    this.watches = watches;
     this.cluster = cluster;
   }
 
@@ -37,7 +37,7 @@ public final class Sightings {
    * The least that a standby must hold, by what it said itself and what its primary heard of it.
    */
   public Lsn heldBefore(Node node) {
-    return watching
+    return watches
         .cluster(cluster)
         .map(ClusterObserved::observations)
         .flatMap(
@@ -46,7 +46,7 @@ public final class Sightings {
   }
 
   private <T> T seen(Node node, Function<NodeObservations, T> what, T otherwise) {
-    return watching
+    return watches
         .cluster(cluster)
         .flatMap(observed -> observed.observations().node(node.id()))
         .map(what)

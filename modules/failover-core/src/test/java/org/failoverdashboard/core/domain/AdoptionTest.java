@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 
 /** Why a node that somebody names the primary is not published as such. */

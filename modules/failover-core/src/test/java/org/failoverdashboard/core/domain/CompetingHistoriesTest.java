@@ -5,7 +5,7 @@ import static org.failoverdashboard.core.domain.RuleTableTest.rule;
 
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 
 /** Standbys whose timelines have parted, or whose primary was never seen. */

@@ -15,8 +15,8 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.HandsOff;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.junit.jupiter.api.Test;
 
 /** What would be done, said before it happens. */

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

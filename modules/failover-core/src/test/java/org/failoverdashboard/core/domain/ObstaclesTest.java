@@ -9,7 +9,7 @@ import org.failoverdashboard.core.api.Obstacle;
 import org.failoverdashboard.core.api.Obstacle.Act;
 import org.failoverdashboard.core.api.Order;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;

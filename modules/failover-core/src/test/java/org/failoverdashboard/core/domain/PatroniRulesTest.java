@@ -11,7 +11,7 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -12,11 +12,11 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.Vote;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.HandsOff;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.junit.jupiter.api.Test;
 
 class SnapshotPayloadTest {

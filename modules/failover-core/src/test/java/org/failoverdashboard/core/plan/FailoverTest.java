@@ -3,8 +3,8 @@ package org.failoverdashboard.core.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -7,8 +7,8 @@ import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
  * A world whose primary lives, with a client that commits before every call wherever it may.

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 /** No effect without an intent that is younger than a second. */

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 /** What is under way with the old primary while everything else goes on. */

@@ -16,7 +16,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.Inspection.Refusal;
-import org.failoverdashboard.regions.api.NodeRight;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -15,7 +15,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.regions.api.policy.Response;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

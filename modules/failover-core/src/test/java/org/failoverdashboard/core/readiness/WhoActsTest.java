@@ -7,7 +7,7 @@ import static org.failoverdashboard.core.readiness.Answers.THEIRS;
 import java.util.Optional;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
 
 class WhoActsTest {

@@ -17,9 +17,9 @@ import org.failoverdashboard.core.supervise.fleet.Precedence;
 import org.failoverdashboard.core.supervise.fleet.PrecedenceTest;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.junit.jupiter.api.Test;
 
 class ClusterSupervisorTest {

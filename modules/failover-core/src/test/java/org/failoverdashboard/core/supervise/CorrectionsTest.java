@@ -8,10 +8,10 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 class CorrectionsTest {

@@ -15,8 +15,8 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** What follows from how a failover or switchover ends. */

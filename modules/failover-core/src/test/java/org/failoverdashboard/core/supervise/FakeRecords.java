@@ -23,11 +23,11 @@ import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** A control database in memory, with its lease: one token leads. */

@@ -20,25 +20,25 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.Journal;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Region;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** What one supervision sees, acts with and tells, in memory; it sees what its test says. */
-public final class FakeRoom implements Watching, Together, ControlDatabase, Time {
+public final class FakeRoom implements ClusterWatches, Together, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
   public static final ClusterSupervisor.Bell NO_BELL =
       new ClusterSupervisor.Bell() {

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** Servers that do what is asked of them, but for those that are down, and write it down. */
 public final class FakeServers implements Servers {

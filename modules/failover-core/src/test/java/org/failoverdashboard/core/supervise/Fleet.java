@@ -1,10 +1,10 @@
 package org.failoverdashboard.core.supervise;
 
 import java.util.UUID;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Other clusters that look like one, each in regions of its own. */
 final class Fleet {

@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
 /** {@code beta} leads on timeline 2; {@code gamma} was away when it was promoted. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.plan.FailoverEnd;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 class RehearsalTest {

@@ -19,9 +19,9 @@ import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 /** Somebody else acts on the servers, which this observer finds out before it touches one. */

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,18 +51,21 @@ public interface Appointments {
    * @param idempotencyKey the same key with the same request gives the one that is there; null when
    *     the caller gave none
    * @return its id
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with everything that is wrong
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such cluster
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when the cluster has one
-   *     already, it could not be switched over now, or the key was used for another request
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
+   *     wrong
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     cluster
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when the cluster
+   *     has one already, it could not be switched over now, or the key was used for another request
    */
   UUID make(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
   /**
    * Nothing is done when its time comes.
    *
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when the reason is missing
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when it was kept
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
+   *     missing
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it was kept
    */
   void callOff(UUID id, Actor by, @Nullable String reason);
 

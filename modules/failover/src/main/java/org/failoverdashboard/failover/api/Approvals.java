@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,8 @@ public interface Approvals {
 
   /**
    * @param who the name of the person who asks
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such order
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     order
    */
   Assessment assess(UUID operation, String who);
 
@@ -39,11 +40,13 @@ public interface Approvals {
    * Agrees, so that it is carried out.
    *
    * @param seenBytes what who approves was shown to be at risk; null for unknown
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when the reason is missing
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such order
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when who approves stands
-   *     behind the order, more would be lost by now than was seen, it waits no more, or another
-   *     order is being carried out
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
+   *     missing
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     order
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when who approves
+   *     stands behind the order, more would be lost by now than was seen, it waits no more, or
+   *     another order is being carried out
    * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
    */
   void approve(UUID operation, Actor person, @Nullable Long seenBytes, @Nullable String reason);
@@ -51,9 +54,12 @@ public interface Approvals {
   /**
    * Refuses, or takes back what one ordered oneself.
    *
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when the reason is missing
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such order
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when it waits no more
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
+   *     missing
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     order
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it waits no
+   *     more
    * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
    */
   void deny(UUID operation, Actor by, @Nullable String reason);

@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.api;
 
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 
 /** Who may act now; asked again when the time has come for what somebody set long before. */
 @FunctionalInterface

@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.time.Duration;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package org.failoverdashboard.failover.api;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
  * Says what would be done, before anything happens: the same rules over what this observer sees

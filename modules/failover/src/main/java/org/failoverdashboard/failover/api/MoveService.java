@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Loss;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +60,10 @@ public interface MoveService {
   /**
    * What would be done, by what this observer sees.
    *
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such region
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when it is closed already,
-   *     or is to be brought home and is not
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     region
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is closed
+   *     already, or is to be brought home and is not
    */
   List<Foreseen> foresee(Request request);
 
@@ -73,10 +74,11 @@ public interface MoveService {
    * @param idempotencyKey the same key with the same request gives the move that is there; null
    *     when the caller gave none
    * @return its id
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when the reason is missing
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException as in {@link #foresee}
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException likewise, and when the key
-   *     was used for another request
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
+   *     missing
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #foresee}
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, and when
+   *     the key was used for another request
    */
   UUID begin(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
@@ -96,8 +98,8 @@ public interface MoveService {
    * Ends one that is held, though clusters of it still wait: they stay where they are, until they
    * are tried again.
    *
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when it is not held, has
-   *     ended, or a cluster is on its way
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is not
+   *     held, has ended, or a cluster is on its way
    */
   void end(UUID id, Actor by);
 

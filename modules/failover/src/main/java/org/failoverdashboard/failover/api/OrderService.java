@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,8 +44,10 @@ public interface OrderService {
   /**
    * What would be decided now, by what this observer sees, were it the one that leads.
    *
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with everything that is wrong
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such cluster
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
+   *     wrong
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     cluster
    */
   Decision wouldDecide(Request request, Actor by);
 
@@ -55,10 +57,12 @@ public interface OrderService {
    * @param idempotencyKey the same key with the same request gives the order that is there; null
    *     when the caller gave none
    * @return its id
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with everything that is wrong
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when there is no such cluster
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when another order of this
-   *     cluster waits or runs, or the key was used for another request
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
+   *     wrong
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
+   *     cluster
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when another order
+   *     of this cluster waits or runs, or the key was used for another request
    * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
    */
   default UUID place(Request request, Actor by, @Nullable String idempotencyKey) {

@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.api;
 import java.util.List;
 import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Whether the program could act now, as it was tried without effect lately. */
 public interface ReadinessService {

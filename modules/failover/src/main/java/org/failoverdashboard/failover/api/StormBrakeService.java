@@ -1,6 +1,6 @@
 package org.failoverdashboard.failover.api;
 
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** The storm brake, for people to look at and to take off. */
@@ -13,8 +13,9 @@ public interface StormBrakeService {
    * failing may be failed over again; those that fail later may be another storm.
    *
    * @param reason required: why
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when there is no reason
-   * @throws org.failoverdashboard.regions.api.InventoryConflictException when the brake is off here
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when there is no reason
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when the brake is
+   *     off here
    * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded:
    *     then the brake stays on
    */

@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.failover.api.Appointments;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DailyHours;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.DailyHours;
 import org.jspecify.annotations.Nullable;
 
 /**

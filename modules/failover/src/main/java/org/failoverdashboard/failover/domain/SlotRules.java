@@ -12,11 +12,11 @@ import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
 import org.failoverdashboard.failover.domain.SlotTask.Renew;
 import org.failoverdashboard.failover.domain.SlotTask.Warn;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package org.failoverdashboard.failover.domain;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
  * What a server that answers says of slots.

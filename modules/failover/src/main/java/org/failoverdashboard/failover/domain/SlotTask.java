@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.domain;
 
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** Something to be done about a replication slot. Each may be repeated without harm. */
 public sealed interface SlotTask {

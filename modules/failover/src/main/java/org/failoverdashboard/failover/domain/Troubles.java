@@ -9,7 +9,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**

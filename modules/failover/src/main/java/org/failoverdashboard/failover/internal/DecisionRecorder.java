@@ -13,11 +13,11 @@ import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.failover.domain.Troubles;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Allowance;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Allowance;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Records what the leading observer decides about one cluster in trouble, with everything that it

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.failoverdashboard.monitoring.api.SimulatedFault;
-import org.failoverdashboard.monitoring.api.Simulation;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
+import org.failoverdashboard.monitoring.api.simulation.Simulation;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Marks an incident as a drill where somebody makes its primary fail for real, on a lab's network.

@@ -13,13 +13,13 @@ import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Explanations;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Answers what would be done if a primary or a region were lost now: {@code explain}. */
 final class Explainer implements Explanations {
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Situation situation;
   private final Preflight preflight;
   private final Optional<String> controlRegion;
@@ -28,16 +28,19 @@ final class Explainer implements Explanations {
    * @param controlRegion where the control database stands, if that was said
    */
   Explainer(
-      Watching watching, Situation situation, Preflight preflight, Optional<String> controlRegion) {
+      ClusterWatches watches,
+      Situation situation,
+      Preflight preflight,
+      Optional<String> controlRegion) {
     this.controlRegion = controlRegion;
-    this.watching = watching;
+    this.watches = watches;
     this.situation = situation;
     this.preflight = preflight;
   }
 
   @Override
   public Optional<Explanation> primaryLost(ClusterId cluster) {
-    return watching
+    return watches
         .cluster(cluster)
         .map(seen ->
             explanation(
@@ -63,7 +66,7 @@ final class Explainer implements Explanations {
   @Override
   public List<Explanation> regionLost(String region) {
     Storm storm = situation.foresee(node -> node.region().equals(region));
-    return watching.all().stream()
+    return watches.all().stream()
         .filter(seen -> touches(seen.observations().cluster(), region))
         .map(seen -> {
           Cluster cluster = seen.observations().cluster();

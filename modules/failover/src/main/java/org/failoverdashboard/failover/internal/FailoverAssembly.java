@@ -67,23 +67,23 @@ import org.failoverdashboard.failover.internal.servers.SlotKeeper;
 import org.failoverdashboard.failover.internal.servers.SlotRows;
 import org.failoverdashboard.failover.internal.servers.Slots;
 import org.failoverdashboard.failover.internal.servers.VirtualTogether;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Allowance;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.PauseOrdered;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Allowance;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Failover put together, for the container and for observers that run without one. Nothing happens
@@ -133,10 +133,10 @@ public final class FailoverAssembly {
       EventStore events,
       ControlDatabase control,
       Optional<String> controlRegion,
-      Watching watching,
+      ClusterWatches watches,
       NodeConnections connections,
       Inventory inventory,
-      Sealing sealing,
+      Sealer sealer,
       Authority authority,
       Optional<String> rejoinCommand,
       Duration rejoinLimit,
@@ -186,7 +186,7 @@ public final class FailoverAssembly {
   private final StoredAppointments appointments;
 
   public FailoverAssembly(Surroundings given) {
-    String observer = given.watching().observer();
+    String observer = given.watches().observer();
     this.given = given;
     // The lease belongs to this run: a restarted observer is another one.
     this.lease = new Lease(given.database(), observer + "/" + given.ids().next(), given.time());
@@ -197,7 +197,7 @@ public final class FailoverAssembly {
         new JdbcLedger(
             given.database(),
             lease.holder(),
-            given.sealing(),
+            given.sealer(),
             given.inventory(),
             observer,
             this::recovered,
@@ -214,14 +214,14 @@ public final class FailoverAssembly {
     this.recordedBrake =
         new RecordedBrake(brake, given.database(), given.events(), lease, observer);
     this.situation =
-        new Situation(given.watching(), given.control(), lease, votes, brake, given.time());
+        new Situation(given.watches(), given.control(), lease, votes, brake, given.time());
     this.titles = new Titles(given.database(), given.events());
     this.patroni = new PatroniRest(given.inventory());
     Holds holds = new Holds(given.connections(), ledger, lease, observer);
     this.readiness =
         new ReadinessWatch(
             given.connections(),
-            given.watching(),
+            given.watches(),
             situation::ifPrimaryLost,
             new Equipment(
                 given.rejoinCommand().isPresent(),
@@ -252,7 +252,7 @@ public final class FailoverAssembly {
             new Slots(new NodeSql(given.connections(), node -> false)),
             new SlotRows(given.database()),
             ledger.upstreams(),
-            given.watching(),
+            given.watches(),
             lease,
             new VirtualTogether(given.threads()),
             readiness,
@@ -261,7 +261,7 @@ public final class FailoverAssembly {
         new FenceKeeper(
             new Fence(new NodeSql(given.connections(), node -> false)),
             senders,
-            given.watching(),
+            given.watches(),
             lease,
             new VirtualTogether(given.threads()),
             readiness,
@@ -278,7 +278,7 @@ public final class FailoverAssembly {
     this.moves =
         new RegionMoves(
             given.inventory(),
-            given.watching(),
+            given.watches(),
             situation,
             readiness,
             patroni,
@@ -291,14 +291,14 @@ public final class FailoverAssembly {
             moveStore,
             orderService(),
             given.inventory(),
-            given.watching(),
+            given.watches(),
             situation,
             readiness,
             lease);
     this.appointments =
         new StoredAppointments(
             given.inventory(),
-            given.watching(),
+            given.watches(),
             situation,
             readiness,
             patroni,
@@ -314,7 +314,7 @@ public final class FailoverAssembly {
 
   private boolean isNeeded() {
     return situation.isAlone()
-        || given.watching().all().stream()
+        || given.watches().all().stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .anyMatch(node -> node.current().isPresent());
   }
@@ -326,7 +326,7 @@ public final class FailoverAssembly {
     journal.write(
         known.name(),
         "cluster.primary_adopted",
-        Actor.observer(given.watching().observer()),
+        Actor.observer(given.watches().observer()),
         null,
         "the control database went back: %s was published as the primary in term %d, and that was gone. It is recorded again; see whether the control database is replicated synchronously"
             .formatted(primary, known.term()),
@@ -343,7 +343,7 @@ public final class FailoverAssembly {
         given.listeners(),
         considered,
         given.threads(),
-        given.watching().observer(),
+        given.watches().observer(),
         given.ids(),
         given.time());
   }
@@ -351,11 +351,11 @@ public final class FailoverAssembly {
   /** The means of supervising one cluster. */
   private Means means(ClusterId cluster) {
     return new Means(
-        given.watching(),
+        given.watches(),
         ledger,
         lease,
         new JdbcServers(
-            given.connections(), new Sightings(given.watching(), cluster), senders, given.time()),
+            given.connections(), new Sightings(given.watches(), cluster), senders, given.time()),
         new VirtualTogether(given.threads()),
         journal,
         given.time(),
@@ -370,12 +370,12 @@ public final class FailoverAssembly {
             .map(words ->
                 new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
     return new Rejoiner(
-        ledger, given.watching(), lease, situation, readiness, rejoinAction, journal, given.time());
+        ledger, given.watches(), lease, situation, readiness, rejoinAction, journal, given.time());
   }
 
   /** What would be done if a primary were lost now. */
   public Explanations explanations() {
-    return new Explainer(given.watching(), situation, readiness, given.controlRegion());
+    return new Explainer(given.watches(), situation, readiness, given.controlRegion());
   }
 
   /** That one is told when the readiness of a cluster is found to be another. */
@@ -402,7 +402,7 @@ public final class FailoverAssembly {
     return new RecordedOrders(
         given.inventory(),
         new OrderCheck(Order.LIFTABLE),
-        new OrderPreview(given.watching(), situation, readiness, patroni),
+        new OrderPreview(given.watches(), situation, readiness, patroni),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
         journal,

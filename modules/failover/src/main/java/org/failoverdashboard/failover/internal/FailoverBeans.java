@@ -24,17 +24,17 @@ import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.failover.internal.observers.Presence;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Simulations;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.PauseOrdered;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Offers failover for injection. */
 @ApplicationScoped
@@ -51,10 +51,10 @@ class FailoverBeans {
       EventStore store,
       ControlDatabase control,
       @ConfigProperty(name = "failover.db.region") Optional<String> controlRegion,
-      Watching watching,
+      ClusterWatches watches,
       NodeConnections connections,
       Inventory inventory,
-      Sealing sealing,
+      Sealer sealer,
       Authority authority,
       @ConfigProperty(name = "failover.rejoin.command") Optional<String> rejoinCommand,
       @ConfigProperty(name = "failover.rejoin.limit", defaultValue = "PT4H") Duration rejoinLimit,
@@ -70,10 +70,10 @@ class FailoverBeans {
                 store,
                 control,
                 controlRegion,
-                watching,
+                watches,
                 connections,
                 inventory,
-                sealing,
+                sealer,
                 authority,
                 rejoinCommand,
                 rejoinLimit,
@@ -149,9 +149,9 @@ class FailoverBeans {
   @Typed({Presence.class, Observers.class})
   Presence presence(
       @ConfigProperty(name = "failover.observer.region") Optional<String> region,
-      Watching watching,
+      ClusterWatches watches,
       Ids ids,
       Time time) {
-    return new Presence(database, ids.next(), watching.observer(), region.orElse(null), time);
+    return new Presence(database, ids.next(), watches.observer(), region.orElse(null), time);
   }
 }

@@ -18,7 +18,7 @@ import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import org.failoverdashboard.failover.internal.FailoverAssembly.Duty;
-import org.failoverdashboard.regions.api.InventoryChanged;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
 /** What failover does periodically, and what wakes it. */
 @Singleton

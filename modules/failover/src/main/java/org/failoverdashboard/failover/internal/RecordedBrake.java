@@ -12,11 +12,11 @@ import org.failoverdashboard.failover.api.BrakeState;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.observers.Lease;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**

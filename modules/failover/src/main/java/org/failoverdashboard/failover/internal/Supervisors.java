@@ -23,11 +23,11 @@ import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.internal.ledger.JdbcLedger;
 import org.failoverdashboard.failover.internal.observers.Lease;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Turns;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /** One supervisor for each cluster of the inventory. */

@@ -13,15 +13,15 @@ import org.failoverdashboard.failover.domain.SlotTask.Create;
 import org.failoverdashboard.failover.domain.SlotTask.Drop;
 import org.failoverdashboard.failover.domain.SlotTask.Renew;
 import org.failoverdashboard.failover.domain.SlotTask.Warn;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** Alpha is the primary; beta and gamma stream from it, each by the slot of its name. */

@@ -9,12 +9,12 @@ import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.junit.jupiter.api.Test;
 
 class TroublesTest {

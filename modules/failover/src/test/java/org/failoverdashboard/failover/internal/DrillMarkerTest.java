@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.failoverdashboard.monitoring.api.SimulatedFault;
-import org.failoverdashboard.monitoring.api.Simulation;
-import org.failoverdashboard.monitoring.api.Simulation.Place;
-import org.failoverdashboard.monitoring.api.SimulationTarget;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
+import org.failoverdashboard.monitoring.api.simulation.Simulation;
+import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class DrillMarkerTest {

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** A lab's servers as the program knows them, and as their superuser does, behind all proxies. */
 public final class LabServers {

@@ -24,16 +24,16 @@ import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OrderCheck;
 import org.failoverdashboard.failover.internal.orders.RecordedOrders;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -111,7 +111,7 @@ public abstract class LedCluster extends OneCluster {
         0);
   }
 
-  private static final class NoSealing implements Sealing {
+  private static final class NoSealing implements Sealer {
     @Override
     public byte[] seal(UUID context, String secret) {
       return secret.getBytes(StandardCharsets.UTF_8);

@@ -11,26 +11,26 @@ import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Observation;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** The observer {@code here}, which leads, and sees clusters as a test says. */
 @FunctionalInterface
-public interface Lookout extends Watching, Leadership {
+public interface Lookout extends ClusterWatches, Leadership {
   @Override
   default Optional<ClusterObserved> cluster(ClusterId id) {
     return all().stream().filter(seen -> seen.observations().cluster().id().equals(id)).findFirst();

@@ -24,9 +24,9 @@ import org.failoverdashboard.history.internal.past.InventoryReplay;
 import org.failoverdashboard.history.internal.samples.RollUp;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The store without the program around it: for commands of {@code ./failover} and benchmarks. */

@@ -13,8 +13,8 @@ import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.StoreFollower;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Records as one observer does, without the rest of the program: for benchmarks. */
 public final class StandaloneRecorder implements AutoCloseable {

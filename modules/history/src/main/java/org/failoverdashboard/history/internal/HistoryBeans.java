@@ -62,15 +62,15 @@ import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleUpkeep;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
-import org.failoverdashboard.monitoring.api.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.LiveState;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.CurrentRequest;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.CurrentRequest;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Puts history together, offers it for injection, and hands it what happens. */
 @ApplicationScoped

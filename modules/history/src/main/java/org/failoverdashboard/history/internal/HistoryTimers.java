@@ -24,10 +24,10 @@ import org.failoverdashboard.history.internal.past.ViewRecorder;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleUpkeep;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** What history does periodically. Timers are not persistent: every observer runs its own. */
 @Singleton
@@ -59,7 +59,7 @@ public class HistoryTimers {
   private final Sampler sampler = new Sampler();
 
   @Inject private LiveState live;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
   @Inject private ViewRecorder views;
   @Inject private SampleQueue queue;
   @Inject private SampleUpkeep upkeep;
@@ -92,7 +92,7 @@ public class HistoryTimers {
           queue.offer(
               sampler.take(
                   live.clusters(),
-                  cluster -> watching.commitTime(cluster, nanos),
+                  cluster -> watches.commitTime(cluster, nanos),
                   time.now(),
                   nanos));
           views.catchUp();

@@ -17,7 +17,7 @@ import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 import org.failoverdashboard.history.internal.samples.SampleCodec;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -22,7 +22,7 @@ import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.StoreFollower;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -23,7 +23,7 @@ import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventJournal;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -17,12 +17,12 @@ import org.failoverdashboard.history.api.past.InventoryProof.Difference;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

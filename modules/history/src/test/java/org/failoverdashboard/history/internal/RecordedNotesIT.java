@@ -22,12 +22,12 @@ import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.incidents.RecordedNotes;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.StaleVersionException;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 

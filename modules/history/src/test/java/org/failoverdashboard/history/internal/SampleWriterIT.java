@@ -20,9 +20,9 @@ import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

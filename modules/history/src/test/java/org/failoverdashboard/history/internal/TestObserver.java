@@ -24,9 +24,9 @@ import org.failoverdashboard.history.internal.incidents.StoredIncidents;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** History as one observer runs it, put together as in the container. */
 final class TestObserver implements AutoCloseable {

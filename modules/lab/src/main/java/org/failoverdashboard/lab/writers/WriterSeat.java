@@ -3,8 +3,8 @@ package org.failoverdashboard.lab.writers;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.ReentrantLock;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** A writer's place at one node: keeps its session warm and opens a new one when it broke. */

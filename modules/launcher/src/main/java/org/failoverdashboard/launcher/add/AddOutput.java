@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Outcome;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /** What the program answers, as somebody at a terminal reads and copies it. */
 final class AddOutput {

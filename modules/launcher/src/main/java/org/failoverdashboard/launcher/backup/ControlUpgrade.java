@@ -9,7 +9,7 @@ import org.failoverdashboard.embedded.NewControlServer;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Brings the embedded control database to the present major version of PostgreSQL: the earlier one

@@ -14,8 +14,8 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Start;
 import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.flywaydb.core.Flyway;
 
 /** {@code ./failover restore FILE}: a control database as it was, with every cluster paused. */

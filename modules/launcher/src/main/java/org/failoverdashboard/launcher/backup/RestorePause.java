@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What a backup says of terms and primaries may be older than the truth, so nothing is done by

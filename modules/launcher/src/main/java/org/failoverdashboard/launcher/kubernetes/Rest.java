@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.Authorities;
+import org.failoverdashboard.regions.api.network.Authorities;
 
 /**
  * REST with JSON for whoever has a token in a file. It is read for every request: Kubernetes

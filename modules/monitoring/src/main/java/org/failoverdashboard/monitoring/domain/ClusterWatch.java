@@ -12,25 +12,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.monitoring.api.Observation;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Succession;
-import org.failoverdashboard.monitoring.api.TimelineHistory;
-import org.failoverdashboard.monitoring.api.WriteCheck;
-import org.failoverdashboard.monitoring.api.Writes;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.Writes;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,7 +298,7 @@ public final class ClusterWatch {
       Consumer<ClusterObserved> onObserved,
       Consumer<ClusterViewChanged> onChanged,
       Consumer<DomainEvent> onHappened,
-      ViewEvents viewEvents)
+      ViewTransitions transitions)
       implements Announcer {
     private static final Logger LOG = System.getLogger(ClusterWatch.class.getName());
 
@@ -310,7 +310,7 @@ public final class ClusterWatch {
     @Override
     public void changed(ClusterView before, ClusterView after) {
       fire(onChanged, new ClusterViewChanged(after));
-      for (DomainEvent event : viewEvents.between(before, after)) {
+      for (DomainEvent event : transitions.between(before, after)) {
         fire(onHappened, event);
       }
     }

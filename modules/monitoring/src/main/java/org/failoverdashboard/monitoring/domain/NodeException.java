@@ -1,6 +1,6 @@
 package org.failoverdashboard.monitoring.domain;
 
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 
 /** A node could not be used, or refused what was asked of it. */
 public final class NodeException extends Exception {

@@ -1,11 +1,11 @@
 package org.failoverdashboard.monitoring.domain;
 
 import java.time.Duration;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Watches one node for as long as it runs: a probe, then a blocked read until the next one, so that

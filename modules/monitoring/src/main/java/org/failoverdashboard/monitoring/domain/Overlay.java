@@ -3,11 +3,11 @@ package org.failoverdashboard.monitoring.domain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.monitoring.api.SimulatedFault;
-import org.failoverdashboard.monitoring.api.Simulation;
+import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
+import org.failoverdashboard.monitoring.api.simulation.Simulation;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
  * When the primary stood where, as this observer saw it: the source of lag in time. An idle primary

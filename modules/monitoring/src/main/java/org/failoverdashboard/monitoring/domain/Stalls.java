@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.SynchronousSetting;
-import org.failoverdashboard.monitoring.api.WriteCheck;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.text.Amounts;
 
 /**
  * Whether the writes of a primary that answers come through; pure functions.
@@ -50,7 +50,7 @@ public final class Stalls {
         : of(cluster, primary, check, policy.writeStallLimit());
   }
 
-  /** As {@link org.failoverdashboard.monitoring.api.Diagnoses#commitTime} tells it. */
+  /** As {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime} tells it. */
   public static Optional<Duration> commitTime(
       ClusterObservations cluster, NodeObservations primary, long nowNanos) {
     Policy policy = cluster.cluster().policy();

@@ -11,9 +11,9 @@ import java.security.GeneralSecurityException;
 import java.sql.SQLException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
-import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /** Tells from the driver's exception how a server could not be used. */

@@ -7,12 +7,12 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.TimelineHistory;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the history files of servers over their control connections. */

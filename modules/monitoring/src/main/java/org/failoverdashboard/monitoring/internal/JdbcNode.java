@@ -3,10 +3,10 @@ package org.failoverdashboard.monitoring.internal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.PGConnection;
 
 /** A node as its monitor reaches it. The first time it waits for its turn to sign in. */

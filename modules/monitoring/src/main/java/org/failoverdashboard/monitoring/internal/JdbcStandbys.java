@@ -8,13 +8,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.SettingsFiles;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
 
 /** The standbys whose {@code wal_receiver_timeout} is changed, over their control connections. */

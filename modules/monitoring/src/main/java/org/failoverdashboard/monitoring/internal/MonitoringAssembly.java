@@ -2,13 +2,13 @@ package org.failoverdashboard.monitoring.internal;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.Turns;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.Turns;
 
 /**
  * Monitoring put together, for the container and for observers that run without one. Nothing
@@ -52,7 +52,7 @@ public final class MonitoringAssembly {
         new Monitors(inventory, connector, connections, announcer, threads, observer, time);
   }
 
-  public Watching watching() {
+  public ClusterWatches watches() {
     return monitors;
   }
 

@@ -7,17 +7,17 @@ import jakarta.enterprise.event.Event;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
-import org.failoverdashboard.monitoring.domain.ViewEvents;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.domain.ViewTransitions;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Offers monitoring for injection. */
 @ApplicationScoped
@@ -37,7 +37,10 @@ class MonitoringBeans {
       Time time) {
     ClusterWatch.Events announcer =
         new ClusterWatch.Events(
-            observed::fire, changed::fire, happened::fire, new ViewEvents(observer, ids, time));
+            observed::fire,
+            changed::fire,
+            happened::fire,
+            new ViewTransitions(observer, ids, time));
     return new MonitoringAssembly(inventory, announcer, threads, observer, time);
   }
 
@@ -49,8 +52,8 @@ class MonitoringBeans {
 
   @Produces
   @Singleton
-  Watching watching(MonitoringAssembly monitoring) {
-    return monitoring.watching();
+  ClusterWatches watching(MonitoringAssembly monitoring) {
+    return monitoring.watches();
   }
 
   @Produces

@@ -17,7 +17,7 @@ import jakarta.enterprise.concurrent.ManagedThreadFactoryDefinition;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly.Duty;
-import org.failoverdashboard.regions.api.InventoryChanged;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
 /** What monitoring does periodically. Timers are not persistent: every observer runs its own. */
 @Singleton

@@ -17,17 +17,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
@@ -35,19 +35,19 @@ import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.Turns;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one monitor for each node of the inventory, and answers what they see. */
-final class Monitors implements LiveState, Watching {
+final class Monitors implements LiveState, ClusterWatches {
   private record NodeThread(Node node, Policy policy, Thread thread) {}
 
   private record WriteThread(Policy policy, Thread thread) {}

@@ -12,13 +12,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Properties;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.SessionSettings;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.SessionSettings;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.postgresql.Driver;
 
 /** Opens connections to monitored servers: straight to the server, never through a pool. */

@@ -14,13 +14,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.ServerState.Receiver;
-import org.failoverdashboard.monitoring.api.ServerState.Sender;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,9 +1,9 @@
 package org.failoverdashboard.monitoring.internal;
 
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.monitoring.api.ServerState.Receiver;
-import org.failoverdashboard.monitoring.api.StandbyTimeline;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.monitoring.api.sql.StandbyTimeline;
 
 /**
  * The statements by which a server is probed; all have the same columns.

@@ -7,8 +7,8 @@ import static org.failoverdashboard.monitoring.Servers.synchronousPrimary;
 
 import java.time.Duration;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.junit.jupiter.api.Test;
 
 class ClusterWatchAgeTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 class PrimaryPositionsTest {

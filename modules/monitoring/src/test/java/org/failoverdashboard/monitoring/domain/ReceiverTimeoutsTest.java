@@ -9,11 +9,11 @@ import java.util.Deque;
 import java.util.Optional;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

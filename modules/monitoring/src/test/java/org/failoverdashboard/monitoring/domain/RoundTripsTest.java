@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.monitoring.Scene;
 import org.failoverdashboard.monitoring.Servers;
-import org.failoverdashboard.monitoring.api.ServerState.Sender;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

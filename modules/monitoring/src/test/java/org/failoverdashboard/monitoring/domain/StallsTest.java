@@ -11,16 +11,15 @@ import static org.failoverdashboard.monitoring.Servers.synchronousPrimary;
 import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.api.Diagnoses;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.WriteCheck;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
 /** A primary that answers, and whose writes may not come through. Limit 3 s, tried every 5 s. */
@@ -208,7 +207,7 @@ class StallsTest {
   }
 
   private Optional<Duration> commitTime() {
-    return Diagnoses.commitTime(scene.seen(), scene.nowNanos());
+    return Diagnosis.commitTime(scene.seen(), scene.nowNanos());
   }
 
   @Test
@@ -224,7 +223,8 @@ class StallsTest {
             scene.nowNanos(),
             scene.now());
 
-    assertThat(view.state()).isEqualTo(org.failoverdashboard.monitoring.api.NodeState.PRIMARY);
+    assertThat(view.state())
+        .isEqualTo(org.failoverdashboard.monitoring.api.views.NodeState.PRIMARY);
     assertThat(view.detail()).contains("IO/WALSync");
   }
 

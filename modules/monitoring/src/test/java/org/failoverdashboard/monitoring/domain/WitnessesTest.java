@@ -11,9 +11,9 @@ import static org.failoverdashboard.monitoring.Servers.standbyOf;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 
 class WitnessesTest {

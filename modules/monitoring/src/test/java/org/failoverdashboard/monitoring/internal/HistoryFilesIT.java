@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.monitoring.api.TimelineHistory;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.domain.NodeException;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -8,13 +8,13 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.util.UUID;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.junit.jupiter.api.Test;
 
 /** A file with a node's password is gone, as after a rotation that failed half-way. */

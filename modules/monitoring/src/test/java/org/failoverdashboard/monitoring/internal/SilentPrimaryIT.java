@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;

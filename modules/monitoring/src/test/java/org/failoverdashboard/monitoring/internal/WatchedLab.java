@@ -18,18 +18,18 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Three real servers that stream, watched as in the program; remembers every diagnosis. On a

@@ -45,4 +45,7 @@ public interface ControlDatabase {
       throw new ControlDatabaseException(status().reason());
     }
   }
+
+  /** Fired as a CDI event, once, when the control database's tables are up to date. */
+  record ControlDatabaseReady() {}
 }

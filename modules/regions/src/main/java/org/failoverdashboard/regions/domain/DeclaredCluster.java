@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.PatroniApi;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.PolicyForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.failoverdashboard.regions.api.InventoryForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
 
 /** An inventory, or a part of one, as declared, checked and complete. */
 public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredCluster> clusters) {

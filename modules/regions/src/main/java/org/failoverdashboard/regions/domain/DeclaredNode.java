@@ -3,9 +3,9 @@ package org.failoverdashboard.regions.domain;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package org.failoverdashboard.regions.domain;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.regions.api.Region;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.inventory.Region;
 
 /** A region as declared, checked and complete. */
 public record DeclaredRegion(

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.failoverdashboard.regions.api.InventoryChange;
-import org.failoverdashboard.regions.api.InventoryChange.Action;
-import org.failoverdashboard.regions.api.InventoryChange.FieldChange;
-import org.failoverdashboard.regions.api.InventoryChange.What;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
+import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.jspecify.annotations.Nullable;
 
 /** Tells two inventories apart: regions first, then each cluster followed by its nodes. */

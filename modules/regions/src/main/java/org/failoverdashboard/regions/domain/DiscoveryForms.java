@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.Discovery.Discovered;
-import org.failoverdashboard.regions.api.DiscoveryForm;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.NodeForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
+import org.failoverdashboard.regions.api.edits.DiscoveryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.domain.Discoverer.Found;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,8 @@ public final class DiscoveryForms {
   /**
    * The node to begin with, checked like any other.
    *
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with all that is wrong with it
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
+   *     with it
    */
   public static DeclaredNode seed(DiscoveryForm form) {
     Findings findings = new Findings("");
@@ -59,7 +60,8 @@ public final class DiscoveryForms {
   }
 
   /**
-   * @throws org.failoverdashboard.regions.api.InvalidInputException when one is not host:port
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when one is not
+   *     host:port
    */
   public static Map<String, HostPort> addresses(DiscoveryForm form) {
     Findings findings = new Findings("");

@@ -11,12 +11,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.regex.Pattern;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.PatroniApi;
-import org.failoverdashboard.regions.api.Places;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.CloudRegions;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ final class DocumentCheck {
   private static DeclaredRegion region(RegionForm form, Fields fields) {
     String code = fields.name("code", form.code());
     boolean unplaced = form.latitude() == null && form.longitude() == null;
-    RegionForm place = unplaced ? Places.of(code).orElse(form) : form;
+    RegionForm place = unplaced ? CloudRegions.of(code).orElse(form) : form;
     return new DeclaredRegion(
         code,
         fields.text("name", form.name() == null ? place.name() : form.name(), code),

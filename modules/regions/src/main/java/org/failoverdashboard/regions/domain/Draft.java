@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.failoverdashboard.regions.api.InventoryChange;
-import org.failoverdashboard.regions.api.InventoryChange.Action;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 
 /**
  * What an edit makes of the inventory, before anything is written.

@@ -9,30 +9,30 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEdit.CreateCluster;
-import org.failoverdashboard.regions.api.InventoryEdit.CreateNode;
-import org.failoverdashboard.regions.api.InventoryEdit.CreateRegion;
-import org.failoverdashboard.regions.api.InventoryEdit.DeleteCluster;
-import org.failoverdashboard.regions.api.InventoryEdit.DeleteNode;
-import org.failoverdashboard.regions.api.InventoryEdit.DeleteRegion;
-import org.failoverdashboard.regions.api.InventoryEdit.Import;
-import org.failoverdashboard.regions.api.InventoryEdit.Maintenance;
-import org.failoverdashboard.regions.api.InventoryEdit.Pause;
-import org.failoverdashboard.regions.api.InventoryEdit.ReplaceCluster;
-import org.failoverdashboard.regions.api.InventoryEdit.ReplaceNode;
-import org.failoverdashboard.regions.api.InventoryEdit.ReplacePolicy;
-import org.failoverdashboard.regions.api.InventoryEdit.ReplaceRegion;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.PatroniApi;
-import org.failoverdashboard.regions.api.Places;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Reasons;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.CloudRegions;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.CreateCluster;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.CreateNode;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.CreateRegion;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeleteCluster;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeleteNode;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeleteRegion;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplaceCluster;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplaceNode;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplaceRegion;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.failoverdashboard.regions.domain.DeclaredInventory.Scope;
 import org.jspecify.annotations.Nullable;
 
@@ -53,12 +53,13 @@ public final class Drafter {
   }
 
   /**
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with all that is wrong with the
-   *     form
-   * @throws org.failoverdashboard.regions.api.NotInInventoryException when what is to be changed is
-   *     not there
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
+   *     with the form
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when what is to be
+   *     changed is not there
    * @throws InventoryConflictException when something that is there does not allow it
-   * @throws org.failoverdashboard.regions.api.StaleVersionException when it was changed meanwhile
+   * @throws org.failoverdashboard.regions.api.errors.StaleVersionException when it was changed
+   *     meanwhile
    */
   public static Draft draft(InventoryEdit edit, KnownInventory known) {
     return new Drafter(known).draft(edit);
@@ -186,7 +187,7 @@ public final class Drafter {
             .distinct()
             .filter(code -> known.inventory().region(code).isEmpty())
             .filter(code -> declared.stream().noneMatch(it -> it != null && code.equals(it.code())))
-            .flatMap(code -> Places.of(code).stream())
+            .flatMap(code -> CloudRegions.of(code).stream())
             .toList();
     return places.isEmpty()
         ? form

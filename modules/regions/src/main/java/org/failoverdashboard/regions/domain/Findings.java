@@ -2,9 +2,9 @@ package org.failoverdashboard.regions.domain;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
 /** Collects everything that is wrong with one document, so that its author hears it all at once. */

@@ -3,11 +3,11 @@ package org.failoverdashboard.regions.domain;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEdit.Maintenance;
-import org.failoverdashboard.regions.api.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.jspecify.annotations.Nullable;
 
 /** Pauses and maintenances that were meant for a time. */

@@ -3,10 +3,10 @@ package org.failoverdashboard.regions.domain;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.StaleVersionException;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
 
 /**
  * The inventory as it is stored, with the version of each region and cluster, and what a deletion

@@ -7,9 +7,9 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one node of a document. */

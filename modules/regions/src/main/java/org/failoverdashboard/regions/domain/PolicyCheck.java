@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.failoverdashboard.regions.api.DailyHours;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Response;
+import org.failoverdashboard.regions.api.policy.DailyHours;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.Response;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a policy; where it says nothing, another holds. */
@@ -26,7 +26,7 @@ public final class PolicyCheck {
   /**
    * A policy of which some is declared anew.
    *
-   * @throws org.failoverdashboard.regions.api.InvalidInputException with all that is wrong
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
    */
   public static Policy changed(Policy otherwise, PolicyForm form) {
     Findings findings = new Findings("");

@@ -1,7 +1,7 @@
 package org.failoverdashboard.regions.domain;
 
 import java.util.List;
-import org.failoverdashboard.regions.api.HostPort;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**

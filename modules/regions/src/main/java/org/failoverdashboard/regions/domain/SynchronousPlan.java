@@ -3,8 +3,8 @@ package org.failoverdashboard.regions.domain;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.WaitingList;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.postgres.QuorumList;
 
 /**
  * How commits come to wait for a standby, whichever server of a cluster is its primary.
@@ -45,13 +45,13 @@ public record SynchronousPlan(String primary, List<String> renamed, String names
     Server primary = primaries.getFirst();
     long counting = servers.stream().filter(Server::counts).count() - 1;
     long streaming = Math.min(primary.facts().standbys().size(), counting);
-    if (streaming < WaitingList.FEWEST_STANDBYS) {
+    if (streaming < QuorumList.FEWEST_STANDBYS) {
       throw refused(
           "Of its standbys that may be promoted %d stream from %s, and two are needed: with one, writes would stop whenever it is away.%s"
               .formatted(streaming, primary.node(), wayBack(servers, counting)));
     }
     String names =
-        WaitingList.of(servers.stream().filter(Server::counts).map(Server::node).toList());
+        QuorumList.of(servers.stream().filter(Server::counts).map(Server::node).toList());
     servers.forEach(server -> refuseOther(server.node(), server.names(), names));
     List<String> renamed =
         servers.stream()
@@ -59,13 +59,13 @@ public record SynchronousPlan(String primary, List<String> renamed, String names
             .filter(server -> !server.facts().ownName().equals(server.node()))
             .map(Server::node)
             .toList();
-    return new SynchronousPlan(primary.node(), renamed, names, WaitingList.FEWEST_STANDBYS);
+    return new SynchronousPlan(primary.node(), renamed, names, QuorumList.FEWEST_STANDBYS);
   }
 
   /** Where too few nodes are left for an earlier list to be brought in line. */
   private static String wayBack(List<Server> servers, long counting) {
-    return counting < WaitingList.FEWEST_STANDBYS
-            && servers.stream().anyMatch(it -> WaitingList.nodes(it.names()).isPresent())
+    return counting < QuorumList.FEWEST_STANDBYS
+            && servers.stream().anyMatch(it -> QuorumList.nodes(it.names()).isPresent())
         ? " Its commits wait already. To end that: Give back what was there before, on the cluster's page in the inventory, or ./failover add with --lose-nothing off."
         : "";
   }
@@ -78,7 +78,7 @@ public record SynchronousPlan(String primary, List<String> renamed, String names
    * @param wanted what it is to have
    */
   public static void refuseOther(String node, String now, String wanted) {
-    if (!now.isBlank() && WaitingList.nodes(now).isEmpty() && !words(now).equals(words(wanted))) {
+    if (!now.isBlank() && QuorumList.nodes(now).isEmpty() && !words(now).equals(words(wanted))) {
       throw refused(
           "%s has synchronous_standby_names = '%s' already, which is left as it is. To have it changed here, reset it first."
               .formatted(node, now));

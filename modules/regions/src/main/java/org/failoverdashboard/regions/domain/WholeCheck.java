@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.PatroniApi;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.network.HostPort;
 
 /** Checks that the parts of a drafted inventory fit each other. */
 final class WholeCheck {

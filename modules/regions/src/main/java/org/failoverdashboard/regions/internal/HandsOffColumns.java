@@ -2,8 +2,8 @@ package org.failoverdashboard.regions.internal;
 
 import jakarta.persistence.Embeddable;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.HandsOff;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.jspecify.annotations.Nullable;
 
 /** Who keeps hands off, since when, and why; every column null where nobody said. */

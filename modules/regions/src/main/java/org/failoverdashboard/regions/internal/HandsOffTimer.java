@@ -13,8 +13,8 @@ import jakarta.ejb.TransactionAttribute;
 import jakarta.ejb.TransactionAttributeType;
 import jakarta.inject.Inject;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.domain.HandsOffEnds;
 
 /** Has pauses and maintenances end at the time that was given for them; any observer does it. */

@@ -6,17 +6,17 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InventoryChange;
-import org.failoverdashboard.regions.api.InventoryChange.Action;
-import org.failoverdashboard.regions.api.InventoryChange.FieldChange;
-import org.failoverdashboard.regions.api.InventoryChange.What;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEdit.Maintenance;
-import org.failoverdashboard.regions.api.InventoryEdit.Pause;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
+import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
+import org.failoverdashboard.regions.api.edits.InventoryChange.What;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.text.Reasons;
+import org.failoverdashboard.regions.api.time.Ids;
 
 /** Says what changed in the inventory as events to be remembered. */
 @Dependent

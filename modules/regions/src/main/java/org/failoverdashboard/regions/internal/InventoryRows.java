@@ -8,10 +8,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
@@ -24,15 +24,15 @@ import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 /** All rows of the inventory, read and changed in one transaction. */
 final class InventoryRows {
   private final EntityManager entities;
-  private final Sealing sealing;
+  private final Sealer sealer;
   private final Ids ids;
   private final List<RegionEntity> regions;
   private final List<ClusterEntity> clusters;
 
   /** Reads them. */
-  InventoryRows(EntityManager entities, Sealing sealing, Ids ids) {
+  InventoryRows(EntityManager entities, Sealer sealer, Ids ids) {
     this.entities = entities;
-    this.sealing = sealing;
+    this.sealer = sealer;
     this.ids = ids;
     this.regions =
         entities
@@ -152,7 +152,7 @@ final class InventoryRows {
   }
 
   private void takePatroni(ClusterEntity row, DeclaredCluster cluster) {
-    row.takePatroni(cluster, secret -> sealing.seal(row.id(), secret));
+    row.takePatroni(cluster, secret -> sealer.seal(row.id(), secret));
   }
 
   private NodeEntity add(ClusterEntity cluster, DeclaredNode node) {
@@ -166,7 +166,7 @@ final class InventoryRows {
     row.take(node);
     switch (node.secret()) {
       case Secret.Reference(String text) -> row.takeReference(text);
-      case Secret.Plain(String password) -> row.takeEncrypted(sealing.seal(row.id(), password));
+      case Secret.Plain(String password) -> row.takeEncrypted(sealer.seal(row.id(), password));
       case Secret.Stored() -> {}
     }
   }

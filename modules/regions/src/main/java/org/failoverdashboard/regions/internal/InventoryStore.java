@@ -8,22 +8,22 @@ import jakarta.transaction.Transactional;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DeclaredBeside;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEdit.Import;
-import org.failoverdashboard.regions.api.InventoryEdit.Maintenance;
-import org.failoverdashboard.regions.api.InventoryEdit.Pause;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.PatroniApi;
-import org.failoverdashboard.regions.api.Reasons;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Import;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Maintenance;
+import org.failoverdashboard.regions.api.edits.InventoryEdit.Pause;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.text.Reasons;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.domain.DeclaredCluster;
 import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.domain.Draft;
@@ -62,7 +62,7 @@ public class InventoryStore implements MemoryInventory.Source {
   private EntityManager entities;
 
   @Inject private NodePasswords passwords;
-  @Inject private Sealing sealing;
+  @Inject private Sealer sealer;
   @Inject private InventoryEvents happened;
   @Inject private EventStore events;
   @Inject private Ids ids;
@@ -181,7 +181,7 @@ public class InventoryStore implements MemoryInventory.Source {
   }
 
   private InventoryRows rows() {
-    return new InventoryRows(entities, sealing, ids);
+    return new InventoryRows(entities, sealer, ids);
   }
 
   /** A password that is sent again is no change. */

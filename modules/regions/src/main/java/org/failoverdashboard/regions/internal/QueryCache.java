@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
-import org.failoverdashboard.regions.api.QueryCounts;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.edits.QueryCounts;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Answers of what is asked often, kept for a short while.

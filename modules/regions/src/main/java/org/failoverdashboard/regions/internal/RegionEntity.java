@@ -6,7 +6,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.util.List;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.domain.DeclaredRegion;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;

@@ -10,16 +10,16 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryChanged;
-import org.failoverdashboard.regions.api.QueryCounts;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.ServerTls;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.edits.QueryCounts;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.failoverdashboard.regions.api.network.ServerTls;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.SecretKeys;
 
@@ -40,7 +40,7 @@ class RegionsBeans {
 
   @Produces
   @Singleton
-  Sealing sealing(
+  Sealer sealing(
       @ConfigProperty(name = "failover.secret.key") Optional<String> key,
       @ConfigProperty(name = "failover.secret.key.previous") Optional<String> previous) {
     return new SecretKeys(key, previous, new SecureRandom());

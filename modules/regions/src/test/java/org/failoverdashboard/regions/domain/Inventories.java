@@ -2,11 +2,11 @@ package org.failoverdashboard.regions.domain;
 
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.regions.api.ClusterForm;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryForm;
-import org.failoverdashboard.regions.api.NodeForm;
-import org.failoverdashboard.regions.api.RegionForm;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.edits.NodeForm;
+import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.jspecify.annotations.Nullable;
 
 /** Inventories for tests: region eu-west-1, cluster orders of n1 (primary) and n2. */

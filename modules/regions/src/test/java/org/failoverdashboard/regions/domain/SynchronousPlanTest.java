@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.failoverdashboard.regions.domain.SynchronousPlan.Server;
 import org.jspecify.annotations.Nullable;

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.PauseOrdered;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.Test;
 
 /** Whoever decides about a cluster hears of the end of its pause, and cannot hold it up. */

@@ -3,7 +3,7 @@ package org.failoverdashboard.simulation.chance;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.RecordsServer.Phase;
 import org.failoverdashboard.simulation.world.ClusterSpec;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.Fiber;
 import org.failoverdashboard.simulation.kernel.Process;
 

@@ -1,8 +1,8 @@
 package org.failoverdashboard.simulation.observer;
 
 import java.time.Duration;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyField;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /** Policies for worlds: the program's own, a little more hurried. */
 public final class Policies {

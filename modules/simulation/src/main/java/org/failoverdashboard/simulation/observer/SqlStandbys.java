@@ -2,11 +2,11 @@ package org.failoverdashboard.simulation.observer;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;

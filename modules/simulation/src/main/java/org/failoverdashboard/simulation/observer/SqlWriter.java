@@ -1,11 +1,11 @@
 package org.failoverdashboard.simulation.observer;
 
 import java.time.Duration;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.ServerSession;

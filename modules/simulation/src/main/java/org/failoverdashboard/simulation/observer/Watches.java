@@ -8,32 +8,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Observation;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.TimelineHistory;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.monitoring.api.WriteCheck;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /** All that one observer knows of all clusters. */
-final class Watches implements Watching, Announcer {
+final class Watches implements ClusterWatches, Announcer {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 
   private final Process process;

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.ServerState;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;

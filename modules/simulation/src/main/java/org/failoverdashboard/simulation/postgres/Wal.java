@@ -2,7 +2,7 @@ package org.failoverdashboard.simulation.postgres;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.failoverdashboard.regions.api.Lsn;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
  * A server's write-ahead log: rows, all on disk, and the timeline it is on.

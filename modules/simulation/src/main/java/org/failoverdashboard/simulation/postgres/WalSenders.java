@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.failoverdashboard.monitoring.api.ServerState.Sender;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 

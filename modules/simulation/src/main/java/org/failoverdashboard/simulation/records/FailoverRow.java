@@ -9,7 +9,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** A failover as the control database has it, with the steps that were intended. */

@@ -20,10 +20,10 @@ import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package org.failoverdashboard.simulation.world;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /** What runs on the hosts of the servers to make an old primary a standby: a new base backup. */

@@ -2,7 +2,7 @@ package org.failoverdashboard.simulation.world;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /** Counts what happened in one world, or in many. */
 public final class Tally {

@@ -2,8 +2,8 @@ package org.failoverdashboard.simulation.world;
 
 import java.time.Duration;
 import org.failoverdashboard.core.api.Step;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /** What is true of one cluster, whoever knows it. */

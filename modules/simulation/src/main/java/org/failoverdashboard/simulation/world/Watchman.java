@@ -3,8 +3,8 @@ package org.failoverdashboard.simulation.world;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.records.RecordsServer;
 

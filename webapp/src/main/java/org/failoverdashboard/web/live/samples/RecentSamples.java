@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Simulations;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
 /**

@@ -14,9 +14,9 @@ import org.failoverdashboard.failover.api.FailoverCapability;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
-import org.failoverdashboard.monitoring.api.RedisHealth;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.Picture.Degraded;
 
 /** Knows which parts of this program do not work now, or are held back. */

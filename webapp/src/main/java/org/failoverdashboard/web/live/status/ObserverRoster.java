@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.failover.api.RunningObserver;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Sight;
-import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sharing.Sight;
+import org.failoverdashboard.monitoring.api.sharing.Sights;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**
@@ -28,7 +28,7 @@ import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 public class ObserverRoster {
   @Inject private Observers observers;
   @Inject private Sights sights;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
   @Inject private Time time;
 
   /** This observer first, the others by name. */
@@ -55,13 +55,13 @@ public class ObserverRoster {
   private ObserverStatus here(List<RunningObserver> running) {
     Optional<RunningObserver> self = running.stream().filter(RunningObserver::here).findFirst();
     return new ObserverStatus(
-        watching.observer(),
+        watches.observer(),
         true,
         self.filter(RunningObserver::leads).isPresent(),
         false,
         self.map(RunningObserver::startedAt).orElse(null),
         0,
-        watching.all().stream().map(this::own).toList());
+        watches.all().stream().map(this::own).toList());
   }
 
   private static ObserverStatus running(RunningObserver it, List<Sight> heard) {

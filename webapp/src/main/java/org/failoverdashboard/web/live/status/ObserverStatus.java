@@ -3,8 +3,8 @@ package org.failoverdashboard.web.live.status;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
 
 /**

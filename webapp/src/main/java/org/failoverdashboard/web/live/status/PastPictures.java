@@ -12,9 +12,9 @@ import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastFleet;
 import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.rest.Moments;
 
@@ -27,7 +27,7 @@ public class PastPictures {
   private static final String FIELD = "as_of";
 
   @Inject private Past past;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
 
   /**
    * @param asOf as it stands in an address
@@ -59,7 +59,7 @@ public class PastPictures {
 
   private Picture picture(PastFleet fleet) {
     return new Picture(
-        watching.observer(),
+        watches.observer(),
         List.of(),
         fleet.clusters().stream().map(PastPictures::status).toList(),
         fleet.regions(),

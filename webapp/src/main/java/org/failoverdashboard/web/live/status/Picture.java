@@ -8,12 +8,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.HandsOff;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.HandsOff;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.jspecify.annotations.Nullable;
 

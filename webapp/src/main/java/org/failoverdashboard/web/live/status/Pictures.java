@@ -8,11 +8,11 @@ import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Simulations;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Inventory;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.live.status.Picture.HandsOffItem;
 
 /** Puts together, from memory alone, what a browser is shown. */
@@ -28,7 +28,7 @@ public class Pictures {
   @Inject private Inventory inventory;
   @Inject private Incidents incidents;
   @Inject private EventLog events;
-  @Inject private Watching watching;
+  @Inject private ClusterWatches watches;
   @Inject private DegradedParts parts;
   @Inject private ObserverRoster observers;
   @Inject private Simulations simulations;
@@ -42,7 +42,7 @@ public class Pictures {
 
   private Picture all(int mostEvents) {
     return new Picture(
-        watching.observer(),
+        watches.observer(),
         observers.now(),
         live.clusters().stream().map(simulations::shown).map(this::status).toList(),
         inventory.regions(),

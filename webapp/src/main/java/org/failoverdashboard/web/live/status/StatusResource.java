@@ -15,8 +15,8 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Visible;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.monitoring.api.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 

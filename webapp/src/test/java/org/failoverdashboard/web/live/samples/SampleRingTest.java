@@ -7,7 +7,7 @@ import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.monitoring.api.NodeView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.junit.jupiter.api.Test;
 

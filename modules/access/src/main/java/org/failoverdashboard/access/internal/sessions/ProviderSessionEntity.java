@@ -6,7 +6,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.access.api.Origin;
+import org.failoverdashboard.access.api.Sessions.Origin;
 import org.jspecify.annotations.Nullable;
 
 /** A row of {@code provider_session}. */

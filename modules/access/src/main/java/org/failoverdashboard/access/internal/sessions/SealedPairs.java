@@ -11,18 +11,18 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.access.api.TokenKey;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 
 /** Makes key pairs, and encrypts them as wholes: the public half is as good as sealed it is. */
 final class SealedPairs {
   private static final String ALGORITHM = "EC";
   private static final String CURVE = "secp256r1";
 
-  private final Sealing sealing;
+  private final Sealer sealer;
 
-  SealedPairs(Sealing sealing) {
-    this.sealing = sealing;
+  SealedPairs(Sealer sealer) {
+    this.sealer = sealer;
   }
 
   static KeyPair random() {
@@ -41,14 +41,14 @@ final class SealedPairs {
         base64.encodeToString(key.pair().getPrivate().getEncoded())
             + "."
             + base64.encodeToString(key.pair().getPublic().getEncoded());
-    return new SigningKeyEntity(key.id(), sealing.seal(key.id(), text), key.signsFrom());
+    return new SigningKeyEntity(key.id(), sealer.seal(key.id(), text), key.signsFrom());
   }
 
   /** Empty when it was sealed under another secret key: then its tokens count for nothing here. */
   Optional<TokenKey> open(SigningKeyEntity row) {
     UUID id = row.id();
     try {
-      return Optional.of(new TokenKey(id, pair(sealing.open(id, row.sealed())), row.signsFrom()));
+      return Optional.of(new TokenKey(id, pair(sealer.open(id, row.sealed())), row.signsFrom()));
     } catch (MissingSecretException another) {
       return Optional.empty();
     }

@@ -20,11 +20,11 @@ import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Puts together what sessions of people need. */
 @ApplicationScoped
@@ -39,10 +39,10 @@ class SessionBeans {
   SharedKeys keys(
       @ConfigProperty(name = "failover.secret.key") Optional<String> secretKey,
       SigningKeyStore store,
-      Sealing sealing,
+      Sealer sealer,
       Ids ids,
       Time time) {
-    return new SharedKeys(secretKey.isPresent(), store, new SealedPairs(sealing), ids, time);
+    return new SharedKeys(secretKey.isPresent(), store, new SealedPairs(sealer), ids, time);
   }
 
   @Produces

@@ -7,10 +7,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
 import org.failoverdashboard.access.api.OwnSession;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
 import org.jspecify.annotations.Nullable;
 

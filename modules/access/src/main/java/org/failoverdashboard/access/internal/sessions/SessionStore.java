@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
 import org.failoverdashboard.access.api.OwnSession;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
-import org.failoverdashboard.access.internal.AccessEvents;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.access.internal.AccessRecorder;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions in the control database. */
@@ -30,9 +30,9 @@ public class SessionStore implements SessionRecords {
   @PersistenceContext(unitName = "control")
   private EntityManager entities;
 
-  @Inject private Sealing sealing;
+  @Inject private Sealer sealer;
   @Inject private IdleLimit idle;
-  @Inject private AccessEvents events;
+  @Inject private AccessRecorder events;
 
   @Override
   @Transactional
@@ -42,7 +42,7 @@ public class SessionStore implements SessionRecords {
     entities.flush();
     entities.persist(new RefreshTokenEntity(firstHash, id));
     if (origin != null) {
-      byte[] sealed = sealing.seal(id, origin.idToken());
+      byte[] sealed = sealer.seal(id, origin.idToken());
       entities.persist(new ProviderSessionEntity(id, origin, sealed));
     }
   }
@@ -73,7 +73,7 @@ public class SessionStore implements SessionRecords {
   public Optional<String> idToken(UUID session) {
     return Optional.ofNullable(entities.find(ProviderSessionEntity.class, session))
         .flatMap(ProviderSessionEntity::sealedIdToken)
-        .map(sealed -> sealing.open(session, sealed));
+        .map(sealed -> sealer.open(session, sealed));
   }
 
   @Override

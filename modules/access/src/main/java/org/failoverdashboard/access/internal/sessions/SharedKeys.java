@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.access.api.TokenKey;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.access.domain.KeyRotation;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The keys of tokens as last read from the control database, and one of this instance's own for as

@@ -11,7 +11,7 @@ import org.failoverdashboard.access.api.OwnSessions;
 import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /** Shows people their own sessions and ends them; nobody reaches anybody else's. */

@@ -16,17 +16,17 @@ import java.util.function.Consumer;
 import javax.crypto.SecretKey;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Renewal;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.domain.RefreshToken;
-import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of people; those that were ended are known from memory. */

@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
 import org.failoverdashboard.access.api.OwnSession;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Session;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** The tables of sessions, and the clock of their database. */

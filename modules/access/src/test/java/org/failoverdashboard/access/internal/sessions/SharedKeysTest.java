@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.failoverdashboard.access.api.TokenKey;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.lab.fixture.ManualTime;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.junit.jupiter.api.Test;
 
 class SharedKeysTest {
@@ -129,7 +129,7 @@ class SharedKeysTest {
   }
 
   /** Opens only what begins with its secret: enough to see who can open what. */
-  private record Prefixed(String secret) implements Sealing {
+  private record Prefixed(String secret) implements Sealer {
     @Override
     public byte[] seal(UUID context, String text) {
       return (secret + context + text).getBytes(StandardCharsets.UTF_8);

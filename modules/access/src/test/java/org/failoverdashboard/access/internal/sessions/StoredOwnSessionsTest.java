@@ -18,8 +18,8 @@ import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.time.Ids;
 import org.junit.jupiter.api.Test;
 
 class StoredOwnSessionsTest {

@@ -16,16 +16,16 @@ import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.access.api.Client;
 import org.failoverdashboard.access.api.Identity;
-import org.failoverdashboard.access.api.Origin;
-import org.failoverdashboard.access.api.ProviderLogout;
 import org.failoverdashboard.access.api.Renewal;
 import org.failoverdashboard.access.api.Session;
 import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.Sessions.Origin;
+import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.access.domain.IdleLimit;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class StoredSessionsTest {

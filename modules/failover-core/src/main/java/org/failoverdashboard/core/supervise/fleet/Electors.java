@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Set;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** The observers whose votes count. */
 public interface Electors {

@@ -9,12 +9,12 @@ import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.incidents.Journal;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Region;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Records;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Reads from the records what has ended, and hands out what an earlier leader left unfinished. */
 public final class Handover {

@@ -19,16 +19,16 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.PromotedNode;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers everything a decision is made from, for all clusters of one observer. */
@@ -40,7 +40,7 @@ public final class Situation {
 
   private record NotFenced(String why, int failures, long untilNanos) {}
 
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final ControlDatabase database;
   private final Leadership leadership;
   private final Ballots ballots;
@@ -60,16 +60,16 @@ public final class Situation {
   private volatile List<KnownObserver> watchers = List.of();
 
   public Situation(
-      Watching watching,
+      ClusterWatches watches,
       ControlDatabase database,
       Leadership leadership,
       Electors electors,
       FleetBrake brake,
       Time time) {
-    this.watching = watching;
+    this.watches = watches;
     this.database = database;
     this.leadership = leadership;
-    this.ballots = new Ballots(electors, watching.observer(), database, time);
+    this.ballots = new Ballots(electors, watches.observer(), database, time);
     this.brake = brake;
     this.time = time;
     this.startedNanos = time.nanoTime();
@@ -103,7 +103,7 @@ public final class Situation {
 
   /** How long the failover of that cluster waits for others that are lost together with it. */
   public Duration forOthers(Cluster cluster) {
-    return precedence.wait(cluster, watching.all(), time.nanoTime());
+    return precedence.wait(cluster, watches.all(), time.nanoTime());
   }
 
   /** Its clients are served again, or nothing came of its failover: the next one may begin. */
@@ -185,7 +185,7 @@ public final class Situation {
    */
   public Set<NodeId> beingReplaced(ClusterId cluster) {
     List<NodeObservations> seen =
-        watching.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
+        watches.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
     Set<NodeId> replaced = new HashSet<>(workedOn.keySet());
     seen.stream()
         .filter(node -> startedAsStandbySince(node, workedOn.get(node.node().id())))
@@ -230,7 +230,7 @@ public final class Situation {
 
   /** Whether no other observer is heard. */
   public boolean isAlone() {
-    return watchers.stream().allMatch(it -> it.silent() || it.name().equals(watching.observer()));
+    return watchers.stream().allMatch(it -> it.silent() || it.name().equals(watches.observer()));
   }
 
   /** How many have to agree that the primary of this cluster is unusable. */
@@ -253,7 +253,7 @@ public final class Situation {
     }
     String region =
         seen.observations().primary().map(primary -> primary.node().region()).orElse("");
-    FleetView fleet = brake.view(watching.all());
+    FleetView fleet = brake.view(watches.all());
     boolean heard = watchers.stream().anyMatch(it -> !it.silent() && region.equals(it.region()));
     if (heard || silent.stream().noneMatch(it -> fleet.areLostTogether(region, it.region()))) {
       return null;
@@ -276,7 +276,7 @@ public final class Situation {
    * be one. Null when there would be none.
    */
   public @Nullable Storm foresee(Predicate<Node> lost) {
-    return brake.foresee(watching.all(), lost);
+    return brake.foresee(watches.all(), lost);
   }
 
   /** The snapshot with the storm there would be, were the primary lost now as well. */
@@ -305,7 +305,7 @@ public final class Situation {
   public void testify(ClusterObserved seen) {
     NodeId promoted = promoting.get(seen.observations().cluster().id());
     if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
-      votes(PromotedNode.seen(watching, seen, promoted));
+      votes(PromotedNode.seen(watches, seen, promoted));
     }
   }
 
@@ -324,7 +324,7 @@ public final class Situation {
 
   /** The fleet is looked over only while something is wrong. */
   private @Nullable Storm storm(ClusterObserved seen) {
-    return seen.diagnosis().kind().lost() || brake.on() ? brake.look(watching.all()) : null;
+    return seen.diagnosis().kind().lost() || brake.on() ? brake.look(watches.all()) : null;
   }
 
   private @Nullable Duration sinceLastFailover(ClusterId cluster) {

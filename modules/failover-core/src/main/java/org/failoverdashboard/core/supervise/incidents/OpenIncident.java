@@ -18,11 +18,11 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.SwitchoverReport;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**

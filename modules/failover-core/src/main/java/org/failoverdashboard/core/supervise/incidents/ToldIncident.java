@@ -1,7 +1,7 @@
 package org.failoverdashboard.core.supervise.incidents;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
  * An incident that was told.

@@ -2,8 +2,8 @@ package org.failoverdashboard.core.supervise.orders;
 
 import java.util.UUID;
 import org.failoverdashboard.core.domain.StandbyConfig;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

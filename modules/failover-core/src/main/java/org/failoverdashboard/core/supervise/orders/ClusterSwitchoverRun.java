@@ -21,14 +21,14 @@ import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ final class ClusterSwitchoverRun {
   /** Begins, or goes on with what another observer began. */
   void carryOut(PlacedOrder ordered, ClusterSwitchover across, ClusterObserved seen)
       throws InterruptedException {
-    ClusterObserved standby = means.watching().cluster(across.to()).orElse(null);
+    ClusterObserved standby = means.watches().cluster(across.to()).orElse(null);
     if (standby == null || !looked(seen) || !looked(standby)) {
       return; // It is offered again until it has expired.
     }
@@ -199,7 +199,7 @@ final class ClusterSwitchoverRun {
     }
 
     private ClusterObservations seen(ClusterId cluster) {
-      return means.watching().cluster(cluster).orElseThrow().observations();
+      return means.watches().cluster(cluster).orElseThrow().observations();
     }
 
     /** Whoever was promoted meanwhile may have acknowledged more. */

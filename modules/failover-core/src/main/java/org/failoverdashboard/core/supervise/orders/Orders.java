@@ -17,7 +17,7 @@ import org.failoverdashboard.core.supervise.Means;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out what people ordered of one cluster, or refuses it with the reason. */

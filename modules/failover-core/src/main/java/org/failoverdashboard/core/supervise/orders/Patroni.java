@@ -3,9 +3,9 @@ package org.failoverdashboard.core.supervise.orders;
 import java.util.Map;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /** Takes orders for the clusters that Patroni fails over, and decides about them itself. */

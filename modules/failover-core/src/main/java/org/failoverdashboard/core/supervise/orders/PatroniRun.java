@@ -24,14 +24,14 @@ import org.failoverdashboard.core.supervise.SupervisedCluster;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.orders.Patroni.Answer;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +96,7 @@ public final class PatroniRun {
       return;
     }
     boolean follows =
-        means.watching().all().stream()
+        means.watches().all().stream()
             .map(ClusterObserved::observations)
             .filter(other -> !other.cluster().id().equals(seen.cluster().id()))
             .flatMap(other -> other.nodes().stream())

@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package org.failoverdashboard.core.supervise.rejoin;
 
 import java.util.function.Consumer;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** Makes an old primary a standby again, on its host. */
 @FunctionalInterface

@@ -19,19 +19,19 @@ import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Succession;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.Succession;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +99,7 @@ public final class Rejoiner {
   private record Attempt(long begunNanos, NodeId primary) {}
 
   private final Records records;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Leadership leadership;
   private final Situation situation;
   private final Preflight preflight;
@@ -116,7 +116,7 @@ public final class Rejoiner {
    */
   public Rejoiner(
       Records records,
-      Watching watching,
+      ClusterWatches watches,
       Leadership leadership,
       Situation situation,
       Preflight preflight,
@@ -124,7 +124,7 @@ public final class Rejoiner {
       Journal journal,
       Time time) {
     this.records = records;
-    this.watching = watching;
+    this.watches = watches;
     this.leadership = leadership;
     this.situation = situation;
     this.preflight = preflight;
@@ -139,9 +139,9 @@ public final class Rejoiner {
    */
   public void tend() throws LedgerException {
     List<ClusterObservations> seen =
-        watching.all().stream().map(ClusterObserved::observations).toList();
+        watches.all().stream().map(ClusterObserved::observations).toList();
     List<Leftover> leftovers = records.leftovers();
-    seen.forEach(cluster -> watching.replaced(cluster.cluster().id(), left(leftovers, cluster)));
+    seen.forEach(cluster -> watches.replaced(cluster.cluster().id(), left(leftovers, cluster)));
     if (!leadership.leading()) {
       return;
     }
@@ -425,7 +425,7 @@ public final class Rejoiner {
   }
 
   private Actor observer() {
-    return Actor.observer(watching.observer());
+    return Actor.observer(watches.observer());
   }
 
   private boolean mayBeTouched(Cluster cluster, NodeObservations old) {

@@ -8,9 +8,9 @@ import java.util.List;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.supervise.FakeRoom;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class FleetBrakeTest {

@@ -9,7 +9,7 @@ import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.incidents.Journal;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Test;
 
 /** What is only supposed to be lost counts for what would be decided, and for nothing else. */

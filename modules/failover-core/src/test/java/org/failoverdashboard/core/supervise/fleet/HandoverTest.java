@@ -14,9 +14,9 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 class HandoverTest {

@@ -13,11 +13,11 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FakeRoom;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.ControlDatabase.State;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /** What is said of an incident, and when; its primary was lost 60,010 ms ago. */

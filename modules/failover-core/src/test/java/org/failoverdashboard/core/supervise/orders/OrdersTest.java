@@ -20,12 +20,12 @@ import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder.Kind;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 /** What people ordered is carried out by the one that leads, or refused with the reason. */

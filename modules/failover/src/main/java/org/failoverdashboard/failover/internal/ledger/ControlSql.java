@@ -7,9 +7,9 @@ import java.sql.SQLException;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.Actor;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** What the stores of orders, approvals and moves do alike in the control database. */

@@ -10,10 +10,10 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.CommitWait;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Order;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** What a failover is judged by, as it stands in the columns of the table {@code failover}. */

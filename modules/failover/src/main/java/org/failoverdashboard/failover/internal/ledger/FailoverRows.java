@@ -12,10 +12,10 @@ import java.util.UUID;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** Reads what is recorded of failovers. */
 final class FailoverRows {

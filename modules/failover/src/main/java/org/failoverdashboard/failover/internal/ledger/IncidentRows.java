@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** The incidents that were told and have not ended. */
 final class IncidentRows {

@@ -27,12 +27,12 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.failover.internal.servers.SlotKeeper;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /** The record of terms and failovers in the control database. */
@@ -174,7 +174,7 @@ public final class JdbcLedger implements Records {
   public JdbcLedger(
       DataSource database,
       String holder,
-      Sealing sealing,
+      Sealer sealer,
       Inventory inventory,
       String observer,
       Consumer<Cluster> recovered,
@@ -182,8 +182,8 @@ public final class JdbcLedger implements Records {
     this.recovered = recovered;
     this.statements = new LeasedStatements(database, holder);
     this.redo = new FailoverRedo(statements);
-    this.steps = new StepRows(statements, redo, sealing, observer, threads);
-    this.upstreams = new UpstreamRows(database, sealing);
+    this.steps = new StepRows(statements, redo, sealer, observer, threads);
+    this.upstreams = new UpstreamRows(database, sealer);
     this.rows = new FailoverRows(statements, inventory);
     this.incidents = new IncidentRows(statements);
     this.orders = new OrderRows(statements);

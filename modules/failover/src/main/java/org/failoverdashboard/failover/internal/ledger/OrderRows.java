@@ -15,9 +15,9 @@ import org.failoverdashboard.core.supervise.orders.ClusterSwitchover;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** What waits to be carried out, as the observer that leads sees it. */

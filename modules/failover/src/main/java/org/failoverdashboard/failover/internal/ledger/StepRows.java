@@ -17,10 +17,10 @@ import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.Ledger;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /** The record of a failover's steps: every intent, before its effect. */
@@ -55,20 +55,20 @@ final class StepRows {
 
   private final LeasedStatements statements;
   private final FailoverRedo redo;
-  private final Sealing sealing;
+  private final Sealer sealer;
   private final String observer;
   private final ThreadFactory threads;
 
   StepRows(
       LeasedStatements statements,
       FailoverRedo redo,
-      Sealing sealing,
+      Sealer sealer,
       String observer,
       ThreadFactory threads) {
     this.threads = threads;
     this.statements = statements;
     this.redo = redo;
-    this.sealing = sealing;
+    this.sealer = sealer;
     this.observer = observer;
   }
 
@@ -89,7 +89,7 @@ final class StepRows {
 
   private byte[] seal(UUID context, String secret) throws LedgerException {
     try {
-      return sealing.seal(context, secret);
+      return sealer.seal(context, secret);
     } catch (MissingSecretException missing) {
       String reason = "what a standby streams from cannot be kept: " + missing.getMessage();
       throw new LedgerException(LedgerException.Kind.UNAVAILABLE, reason, missing);
@@ -151,7 +151,7 @@ final class StepRows {
   String lastUpstream(Node standby) throws LedgerException {
     UUID node = standby.id().value();
     return statements
-        .read(UPSTREAMS, row -> sealing.open(node, row.getBytes(1)), node, node)
+        .read(UPSTREAMS, row -> sealer.open(node, row.getBytes(1)), node, node)
         .stream()
         .filter(upstream -> !upstream.isEmpty())
         .findFirst()
@@ -181,7 +181,7 @@ final class StepRows {
   private Row read(ResultSet row) throws SQLException {
     UUID node = row.getObject(2, UUID.class);
     byte[] sealed = row.getBytes(3);
-    String upstream = sealed == null ? null : sealing.open(node, sealed);
+    String upstream = sealed == null ? null : sealer.open(node, sealed);
     return new Row(Step.valueOf(row.getString(1)), new NodeId(node), upstream);
   }
 }

@@ -11,9 +11,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.internal.servers.SlotKeeper;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 
 /** What each standby streams from, its {@code primary_conninfo}; kept encrypted. */
 public final class UpstreamRows implements SlotKeeper.Notes {
@@ -26,12 +26,12 @@ public final class UpstreamRows implements SlotKeeper.Notes {
       """;
 
   private final DataSource database;
-  private final Sealing sealing;
+  private final Sealer sealer;
   private final Map<NodeId, String> last = new ConcurrentHashMap<>();
 
-  public UpstreamRows(DataSource database, Sealing sealing) {
+  public UpstreamRows(DataSource database, Sealer sealer) {
     this.database = database;
-    this.sealing = sealing;
+    this.sealer = sealer;
   }
 
   /** Without those that were sealed with another key: they are noted anew. */
@@ -45,7 +45,7 @@ public final class UpstreamRows implements SlotKeeper.Notes {
       while (row.next()) {
         UUID node = row.getObject(1, UUID.class);
         try {
-          known.put(new NodeId(node), sealing.open(node, row.getBytes(2)));
+          known.put(new NodeId(node), sealer.open(node, row.getBytes(2)));
         } catch (MissingSecretException other) {
           known.remove(new NodeId(node));
         }
@@ -65,7 +65,7 @@ public final class UpstreamRows implements SlotKeeper.Notes {
   public void note(NodeId node, String upstream) throws SQLException {
     byte[] sealed;
     try {
-      sealed = sealing.seal(node.value(), upstream);
+      sealed = sealer.seal(node.value(), upstream);
     } catch (MissingSecretException told) {
       return;
     }

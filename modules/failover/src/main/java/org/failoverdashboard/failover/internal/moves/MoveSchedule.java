@@ -27,18 +27,18 @@ import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.text.Reasons;
 
 /**
  * Carries out the recorded moves of regions, by one switchover a cluster, a few at a time.
@@ -65,7 +65,7 @@ public final class MoveSchedule {
   private final MoveStore store;
   private final OrderService orderService;
   private final Inventory inventory;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Situation situation;
   private final Preflight preflight;
   private final Leadership leadership;
@@ -75,7 +75,7 @@ public final class MoveSchedule {
       MoveStore store,
       OrderService orderService,
       Inventory inventory,
-      Watching watching,
+      ClusterWatches watches,
       Situation situation,
       Preflight preflight,
       Leadership leadership) {
@@ -83,7 +83,7 @@ public final class MoveSchedule {
     this.store = store;
     this.orderService = orderService;
     this.inventory = inventory;
-    this.watching = watching;
+    this.watches = watches;
     this.situation = situation;
     this.preflight = preflight;
     this.leadership = leadership;
@@ -163,7 +163,7 @@ public final class MoveSchedule {
                 .flatMap(move -> move.rows().stream())
                 .filter(row -> row.moves() || recovers(row))
                 .flatMap(this::hosts),
-            watching.all().stream()
+            watches.all().stream()
                 .map(seen -> seen.observations().cluster())
                 .filter(
                     cluster -> cluster.nodes().stream().map(Node::id).anyMatch(copied::contains))
@@ -195,7 +195,7 @@ public final class MoveSchedule {
   }
 
   private Stream<String> hosts(Row row) {
-    return watching.cluster(row.home().cluster()).stream()
+    return watches.cluster(row.home().cluster()).stream()
         .flatMap(seen -> hosts(seen.observations().cluster()));
   }
 
@@ -210,7 +210,7 @@ public final class MoveSchedule {
         && row.lately()
         && preflight.lately(cluster).findings().stream()
             .noneMatch(found -> found.check().equals("no-rejoin-command"))
-        && watching
+        && watches
             .cluster(cluster)
             .filter(seen -> seen.diagnosis().kind() != Diagnosis.Kind.HEALTHY)
             .isPresent();
@@ -269,7 +269,7 @@ public final class MoveSchedule {
   }
 
   private boolean couldMove(RegionMove move, Home home) {
-    return watching
+    return watches
         .cluster(home.cluster())
         .map(seen -> moves.switchOver(move.kind(), move.drill(), home, seen, situation.closed()))
         .filter(decision -> decision.outcome() == Outcome.SWITCH_OVER)
@@ -278,7 +278,7 @@ public final class MoveSchedule {
 
   /** Whether the old home and its standbys stream again: before that the order is refused. */
   private boolean isWell(Home home) {
-    return watching
+    return watches
         .cluster(home.cluster())
         .map(situation::snapshot)
         .filter(seen -> SwitchoverTargets.keepsUp(seen, home.node()))

@@ -26,12 +26,12 @@ import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.ledger.ControlSql.Sent;
 import org.failoverdashboard.failover.internal.ledger.OrderRows;
 import org.failoverdashboard.failover.internal.orders.OperationStore;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** Moves of regions in the control database. */

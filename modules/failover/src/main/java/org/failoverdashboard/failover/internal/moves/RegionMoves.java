@@ -36,21 +36,21 @@ import org.failoverdashboard.failover.internal.moves.MoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
 import org.failoverdashboard.failover.internal.orders.OrderPreview;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Reasons;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.text.Reasons;
+import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,7 @@ public final class RegionMoves implements MoveService {
   private static final int MOST_FORESEEN_AT_ONCE = 64;
 
   private final Inventory inventory;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Situation situation;
   private final Preflight preflight;
   private final Patroni patroni;
@@ -72,7 +72,7 @@ public final class RegionMoves implements MoveService {
 
   public RegionMoves(
       Inventory inventory,
-      Watching watching,
+      ClusterWatches watches,
       Situation situation,
       Preflight preflight,
       Patroni patroni,
@@ -80,7 +80,7 @@ public final class RegionMoves implements MoveService {
       Journal journal,
       Ids ids) {
     this.inventory = inventory;
-    this.watching = watching;
+    this.watches = watches;
     this.situation = situation;
     this.preflight = preflight;
     this.patroni = patroni;
@@ -151,7 +151,7 @@ public final class RegionMoves implements MoveService {
             Gatherers.mapConcurrent(
                 MOST_FORESEEN_AT_ONCE,
                 home ->
-                    watching
+                    watches
                         .cluster(home.cluster())
                         .map(seen -> foresee(request, home, seen, closed))))
         .flatMap(Optional::stream)

@@ -17,9 +17,9 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.fleet.Electors;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** What the observers make of a cluster, exchanged over the control database. */
 public final class Votes implements Electors {

@@ -14,10 +14,10 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Records in the control database what second persons answered. */
 public final class ApprovalStore {

@@ -4,7 +4,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
-import org.failoverdashboard.regions.api.Ids;
+import org.failoverdashboard.regions.api.time.Ids;
 
 /**
  * The second half of every drill: once the old primary streams again, it is ordered to be the

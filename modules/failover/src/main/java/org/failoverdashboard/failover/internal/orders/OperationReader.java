@@ -14,7 +14,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.ledger.OrderRows;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads orders with what came of them: an order that was begun is the failover of its id. */

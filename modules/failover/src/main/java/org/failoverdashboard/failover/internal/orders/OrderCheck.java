@@ -7,11 +7,11 @@ import java.util.Set;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.OrderService.Request;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /** Finds everything that is wrong with an order before it is recorded. */

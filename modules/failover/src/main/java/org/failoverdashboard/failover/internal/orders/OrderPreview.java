@@ -20,24 +20,24 @@ import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.failover.internal.orders.OrderCheck.Checked;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** What an order would lead to, decided without doing it. */
 public final class OrderPreview implements RecordedOrders.Preview {
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Situation situation;
   private final Preflight preflight;
   private final Patroni patroni;
 
   public OrderPreview(
-      Watching watching, Situation situation, Preflight preflight, Patroni patroni) {
-    this.watching = watching;
+      ClusterWatches watches, Situation situation, Preflight preflight, Patroni patroni) {
+    this.watches = watches;
     this.situation = situation;
     this.preflight = preflight;
     this.patroni = patroni;
@@ -84,7 +84,7 @@ public final class OrderPreview implements RecordedOrders.Preview {
   }
 
   private ClusterObserved seen(Cluster cluster) {
-    return watching
+    return watches
         .cluster(cluster.id())
         .orElseThrow(() ->
             new NotInInventoryException("Cluster " + cluster.name() + " is not watched yet."));

@@ -14,11 +14,11 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.internal.orders.ApprovalStore.Asked;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,14 +19,14 @@ import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
 import org.failoverdashboard.failover.internal.orders.OrderCheck.Checked;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 
 /** Takes orders, records them, and tells what came of them. */

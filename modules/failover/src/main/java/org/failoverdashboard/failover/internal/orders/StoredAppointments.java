@@ -31,23 +31,23 @@ import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.domain.Due;
 import org.failoverdashboard.failover.domain.Homecoming;
 import org.failoverdashboard.failover.internal.orders.AppointmentStore.Stored;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.Reasons;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.Turns;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.text.Reasons;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,7 @@ public final class StoredAppointments implements Appointments {
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   private final Inventory inventory;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Situation situation;
   private final Preflight preflight;
   private final Patroni patroni;
@@ -103,7 +103,7 @@ public final class StoredAppointments implements Appointments {
 
   public StoredAppointments(
       Inventory inventory,
-      Watching watching,
+      ClusterWatches watches,
       Situation situation,
       Preflight preflight,
       Patroni patroni,
@@ -116,7 +116,7 @@ public final class StoredAppointments implements Appointments {
       Time time,
       Predicate<UUID> begun) {
     this.inventory = inventory;
-    this.watching = watching;
+    this.watches = watches;
     this.situation = situation;
     this.preflight = preflight;
     this.patroni = patroni;
@@ -286,7 +286,7 @@ public final class StoredAppointments implements Appointments {
     if (now - lookedForHomecomings >= HOMECOMINGS.toNanos()) {
       lookedForHomecomings = now;
       for (ClusterObserved seen :
-          homecomings.next(watching.all(), one -> one.observations().cluster().id())) {
+          homecomings.next(watches.all(), one -> one.observations().cluster().id())) {
         Homecoming home =
             Homecoming.of(seen.observations(), situation.closed(), time.now(), time.nanoTime())
                 .orElse(null);
@@ -372,7 +372,7 @@ public final class StoredAppointments implements Appointments {
     if (patroni.decides(each.cluster())) {
       return null;
     }
-    return watching
+    return watches
         .cluster(each.cluster())
         .map(seen ->
             SwitchoverRules.decide(

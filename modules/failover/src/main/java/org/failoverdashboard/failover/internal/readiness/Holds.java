@@ -14,12 +14,12 @@ import org.failoverdashboard.core.readiness.WhoActs;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.failover.internal.ledger.JdbcLedger;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Leaves on each primary which installation acts on its cluster, and in which term it was

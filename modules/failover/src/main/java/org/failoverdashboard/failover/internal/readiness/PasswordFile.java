@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
-import org.failoverdashboard.regions.api.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
 
 /**
  * The file by which a standby signs in to its primary, where the program may read files there. Its

@@ -15,13 +15,13 @@ import org.failoverdashboard.core.readiness.Inspection;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.failover.internal.servers.Slots;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.monitoring.api.ServerState.Receiver;
-import org.failoverdashboard.regions.api.ConnectionString;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeRight;
-import org.failoverdashboard.regions.api.RightQuestions;
-import org.failoverdashboard.regions.api.SettingsFiles;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
+import org.failoverdashboard.regions.api.postgres.RightQuestions;
+import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 
 /**
  * Asks a server, in a few statements, for everything that the checks of readiness are about.

@@ -35,17 +35,17 @@ import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.internal.servers.VirtualTogether;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.Turns;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +87,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
       List<Finding> told) {}
 
   private final ServerInspector inspector;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Function<ClusterObserved, Snapshot> situation;
   private final Equipment equipment;
   private final Function<ClusterId, Title> titles;
@@ -115,7 +115,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
    */
   public ReadinessWatch(
       NodeConnections connections,
-      Watching watching,
+      ClusterWatches watches,
       Function<ClusterObserved, Snapshot> situation,
       Equipment equipment,
       Function<ClusterId, Title> titles,
@@ -126,8 +126,8 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
       Consumer<ReadinessChanged> listeners,
       ThreadFactory threads,
       Time time) {
-    this.inspector = new ServerInspector(connections, watching, threads, time);
-    this.watching = watching;
+    this.inspector = new ServerInspector(connections, watches, threads, time);
+    this.watches = watches;
     this.situation = situation;
     this.equipment = equipment;
     this.titles = titles;
@@ -158,7 +158,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
 
   /** Has those looked at whose turn it is, and what is new or changed at once; does not wait. */
   public void tend() {
-    List<ClusterObserved> all = watching.all();
+    List<ClusterObserved> all = watches.all();
     known.keySet().retainAll(all.stream().map(ReadinessWatch::id).toList());
     Map<Boolean, List<ClusterObserved>> alone =
         all.stream().collect(Collectors.partitioningBy(ReadinessWatch::isAlone));
@@ -236,7 +236,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
    * while nobody is at the servers, and after a look: no order waits for it.
    */
   private boolean findsOtherSettings(ClusterObserved looked) {
-    ClusterObserved seen = watching.cluster(id(looked)).orElse(looked);
+    ClusterObserved seen = watches.cluster(id(looked)).orElse(looked);
     boolean calm =
         seen.diagnosis().kind().takesWrites()
             && !seen.observations().cluster().paused()
@@ -263,7 +263,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
 
   @Override
   public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
-    ClusterObserved seen = watching.cluster(cluster).orElse(null);
+    ClusterObserved seen = watches.cluster(cluster).orElse(null);
     return seen == null || !isSeen(seen) || isActedOn(seen) ? of(cluster) : Optional.of(now(seen));
   }
 
@@ -360,7 +360,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
    */
   private Known after(ClusterObserved seen, WhoActs acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
-    boolean whole = isWhole(seen) && isWhole(watching.cluster(id(seen)).orElse(seen));
+    boolean whole = isWhole(seen) && isWhole(watches.cluster(id(seen)).orElse(seen));
     if (before == null) {
       return new Known(cluster, ServerInspector.away(seen), whole, acts, now, now.findings());
     }
@@ -399,7 +399,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     journal.write(
         cluster.name(),
         "cluster.readiness_changed",
-        Actor.observer(watching.observer()),
+        Actor.observer(watches.observer()),
         null,
         reason,
         Map.of("ready", now.ready(), "began", names(began), "ended", names(ended)));

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.failoverdashboard.core.readiness.WhoActs;
 import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.failover.api.TakeOvers;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.Reasons;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ssl.PGjdbcHostnameVerifier;
 
 /**

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Asks a server for all that the checks of readiness are about, and waits no longer than suits. */
 final class ServerInspector {
@@ -35,16 +35,16 @@ final class ServerInspector {
   private record Certificate(Optional<ServerCertificate> shown, long askedNanos) {}
 
   private final NodeConnections connections;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final UnloggedTables unlogged;
   private final SettingTrials settings;
   private final Time time;
   private final Map<NodeId, Certificate> certificates = new ConcurrentHashMap<>();
 
   ServerInspector(
-      NodeConnections connections, Watching watching, ThreadFactory threads, Time time) {
+      NodeConnections connections, ClusterWatches watches, ThreadFactory threads, Time time) {
     this.connections = connections;
-    this.watching = watching;
+    this.watches = watches;
     this.unlogged = new UnloggedTables(connections, threads, time);
     this.settings = new SettingTrials(connections, time);
     this.time = time;
@@ -90,7 +90,7 @@ final class ServerInspector {
 
   /** As it is now: it may have fallen silent while it was asked. */
   private boolean isAway(Node node, ClusterObserved seen) {
-    return away(watching.cluster(seen.observations().cluster().id()).orElse(seen))
+    return away(watches.cluster(seen.observations().cluster().id()).orElse(seen))
         .contains(node.id());
   }
 

@@ -14,12 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.core.readiness.Inspection;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.RightQuestions;
-import org.failoverdashboard.regions.api.SettingsFiles;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.RightQuestions;
+import org.failoverdashboard.regions.api.postgres.SettingsFiles;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Whether {@code ALTER SYSTEM} works on a server. Whoever has the right to it may fail all the

@@ -14,9 +14,9 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.readiness.Title;
 import org.failoverdashboard.failover.internal.ledger.ControlSql;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /** Which installation this is, where it has acted, and what it was ordered to take over. */
 public final class Titles {

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers.Retired;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.SettingsFiles;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

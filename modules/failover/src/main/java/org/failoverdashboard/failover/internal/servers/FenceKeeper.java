@@ -16,17 +16,17 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.incidents.Journal;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.monitoring.api.WriteCheck;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.monitoring.api.observations.WriteCheck;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ public final class FenceKeeper {
 
   private final Fence fence;
   private final Senders senders;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Leadership leadership;
   private final Together together;
   private final Preflight preflight;
@@ -79,7 +79,7 @@ public final class FenceKeeper {
   public FenceKeeper(
       Fence fence,
       Senders senders,
-      Watching watching,
+      ClusterWatches watches,
       Leadership leadership,
       Together together,
       Preflight preflight,
@@ -87,7 +87,7 @@ public final class FenceKeeper {
       Time time) {
     this.fence = fence;
     this.senders = senders;
-    this.watching = watching;
+    this.watches = watches;
     this.leadership = leadership;
     this.together = together;
     this.preflight = preflight;
@@ -106,7 +106,7 @@ public final class FenceKeeper {
     try {
       Set<NodeId> feedNobody = new HashSet<>();
       Map<Node, Replaced> fenced = new HashMap<>();
-      for (ClusterObserved seen : watching.all()) {
+      for (ClusterObserved seen : watches.all()) {
         feedNobody.addAll(feedNobody(seen.observations()));
         fenced.putAll(fenced(seen.observations()));
       }
@@ -255,7 +255,7 @@ public final class FenceKeeper {
       boolean held = last.held() && (acknowledged == null || !isLately(acknowledged));
       WriteCheck.Fenced check = new WriteCheck.Fenced(held, lately(node));
       if (!check.equals(shown.put(node.id(), check)) || anew) {
-        watching.checked(cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
+        watches.checked(cluster.id(), node.id(), new WriteCheck(time.nanoTime(), check));
       }
     }
   }
@@ -265,11 +265,11 @@ public final class FenceKeeper {
     if (shown.isEmpty()) {
       return;
     }
-    for (ClusterObserved seen : watching.all()) {
+    for (ClusterObserved seen : watches.all()) {
       Cluster cluster = seen.observations().cluster();
       cluster.nodes().stream()
           .filter(node -> shown.containsKey(node.id()))
-          .forEach(node -> watching.checked(cluster.id(), node.id(), null));
+          .forEach(node -> watches.checked(cluster.id(), node.id(), null));
     }
     shown.clear();
   }
@@ -336,7 +336,7 @@ public final class FenceKeeper {
     journal.write(
         cluster.name(),
         type,
-        Actor.observer(watching.observer()),
+        Actor.observer(watches.observer()),
         null,
         reason,
         Map.of("node", node.name()));

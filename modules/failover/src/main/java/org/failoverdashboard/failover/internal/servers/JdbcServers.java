@@ -19,11 +19,11 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Sightings;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.monitoring.api.Recovery;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.Recovery;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for: promotes a standby

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.monitoring.api.NodeConnections;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Statements on a node's server, in few round trips, with its errors told as a step tells them. */

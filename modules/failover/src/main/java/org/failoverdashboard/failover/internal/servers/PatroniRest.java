@@ -30,15 +30,15 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.supervise.orders.Patroni;
-import org.failoverdashboard.regions.api.Authorities;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NoServers;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.network.Authorities;
+import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -270,7 +270,7 @@ public final class PatroniRest implements Patroni {
       @Nullable Map<String, @Nullable Object> body,
       Duration patience)
       throws InterruptedException {
-    Optional<String> refused = NoServers.refusal(node.address().host());
+    Optional<String> refused = ForbiddenAddresses.refusal(node.address().host());
     if (refused.isPresent()) {
       return new Unheard(false, refused.get());
     }

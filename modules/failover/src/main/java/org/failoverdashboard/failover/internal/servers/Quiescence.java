@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.monitoring.api.ServerSettings;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,9 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The admin's command that makes an old primary a standby again, on its host: a template split at

@@ -19,12 +19,12 @@ import org.failoverdashboard.core.supervise.incidents.Journal;
 import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotServer;
 import org.failoverdashboard.failover.domain.SlotTask;
-import org.failoverdashboard.monitoring.api.ClusterObserved;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * Keeps the replication slots of every cluster as {@link SlotRules} want them, while its primary
@@ -50,7 +50,7 @@ public final class SlotKeeper {
   private final SlotAccess slots;
   private final Notes names;
   private final Notes upstreams;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final Leadership leadership;
   private final Together together;
   private final Preflight preflight;
@@ -65,7 +65,7 @@ public final class SlotKeeper {
       SlotAccess slots,
       Notes names,
       Notes upstreams,
-      Watching watching,
+      ClusterWatches watches,
       Leadership leadership,
       Together together,
       Preflight preflight,
@@ -73,7 +73,7 @@ public final class SlotKeeper {
     this.slots = slots;
     this.names = names;
     this.upstreams = upstreams;
-    this.watching = watching;
+    this.watches = watches;
     this.leadership = leadership;
     this.together = together;
     this.preflight = preflight;
@@ -89,7 +89,7 @@ public final class SlotKeeper {
     }
     Map<NodeId, String> known = names.read();
     try {
-      for (ClusterObserved seen : watching.all()) {
+      for (ClusterObserved seen : watches.all()) {
         if (takesWrites(seen) && mayBeTouched(seen.observations().cluster())) {
           tend(seen.observations().cluster(), known, feeding);
         }
@@ -123,7 +123,7 @@ public final class SlotKeeper {
   private void tend(Cluster cluster, Map<NodeId, String> known, Map<NodeId, String> feeding)
       throws SQLException, InterruptedException {
     List<Node> answering =
-        watching.cluster(cluster.id()).stream()
+        watches.cluster(cluster.id()).stream()
             .flatMap(seen -> seen.observations().nodes().stream())
             .filter(node -> node.current().isPresent())
             .map(node -> node.node())
@@ -207,7 +207,7 @@ public final class SlotKeeper {
     journal.write(
         cluster.name(),
         type,
-        Actor.observer(watching.observer()),
+        Actor.observer(watches.observer()),
         null,
         "slot " + task.slot() + " of " + task.on().name() + ": " + reason,
         Map.of("node", task.on().name(), "slot", task.slot()));

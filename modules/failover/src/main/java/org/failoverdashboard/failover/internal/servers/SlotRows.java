@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /** By which replication slot each node streams, or did when it answered last. */
 public final class SlotRows implements SlotKeeper.Notes {

@@ -15,8 +15,8 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.failover.domain.Slot;
 import org.failoverdashboard.failover.domain.SlotServer;
 import org.failoverdashboard.failover.domain.SlotTask;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes the physical replication slots of servers. */

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.regions.api.Node;
+import org.failoverdashboard.regions.api.inventory.Node;
 
 /** One virtual thread for each server. */
 public final class VirtualTogether implements Together {

@@ -33,15 +33,15 @@ import org.failoverdashboard.failover.internal.observers.Votes;
 import org.failoverdashboard.failover.internal.readiness.Titles;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.junit.jupiter.api.Test;
 
 /** On a real control database: what makes a failover happen once. */
@@ -546,7 +546,7 @@ final class JdbcLedgerIT extends TwoObservers {
     return new Claim(claim.id(), claim.incident(), claim.term(), claim.electorate(), lease.token());
   }
 
-  private static final class NoSecretKey implements Sealing {
+  private static final class NoSecretKey implements Sealer {
     @Override
     public byte[] seal(UUID context, String secret) {
       throw new MissingSecretException("no key");

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
-import org.failoverdashboard.regions.api.Cluster;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
 
 /** The control database has lost a term or a failover, which is recorded again. */

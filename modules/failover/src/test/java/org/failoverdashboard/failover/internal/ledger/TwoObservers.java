@@ -21,13 +21,13 @@ import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.observers.Lease;
 import org.failoverdashboard.lab.fixture.FixedInventory;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SystemTime;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 
 /** Two observers that ask for the lease of one control database, and their ledgers. */
@@ -123,7 +123,7 @@ abstract class TwoObservers extends OneCluster {
     }
   }
 
-  static final class PlainSealing implements Sealing {
+  static final class PlainSealing implements Sealer {
     @Override
     public byte[] seal(UUID context, String secret) {
       return secret.getBytes(StandardCharsets.UTF_8);

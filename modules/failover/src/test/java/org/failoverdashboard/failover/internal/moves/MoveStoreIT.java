@@ -17,9 +17,9 @@ import org.failoverdashboard.failover.internal.moves.MoveStore.Entry;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Home;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Stored;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

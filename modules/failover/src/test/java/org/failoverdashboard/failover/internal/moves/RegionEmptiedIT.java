@@ -14,7 +14,7 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
-import org.failoverdashboard.regions.api.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.junit.jupiter.api.Test;
 
 /** Regions are emptied, by one switchover a cluster. */

@@ -13,8 +13,8 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.failover.internal.LedCluster;
 import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
-import org.failoverdashboard.regions.api.SystemTime;
-import org.failoverdashboard.regions.api.UuidV7;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -25,12 +25,12 @@ import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.Operation.State;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.failover.internal.LedCluster;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.NotInInventoryException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
 /** An order is recorded once, and carried out once or not at all. */

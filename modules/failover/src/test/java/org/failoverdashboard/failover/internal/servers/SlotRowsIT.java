@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.ledger.UpstreamRows;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.SecretTools;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.junit.jupiter.api.Test;
 
 /** By which slot a node streams, and from whom, is known from the control database. */
@@ -28,7 +28,7 @@ class SlotRowsIT extends OneCluster {
 
   @Test
   void fromWhomIsKeptForWhoeverMayOpenIt() throws SQLException {
-    UpstreamRows upstreams = new UpstreamRows(database, SecretTools.sealing(KEY, null));
+    UpstreamRows upstreams = new UpstreamRows(database, SecretTools.sealer(KEY, null));
 
     upstreams.note(heir.id(), "host=old password=x");
     upstreams.note(heir.id(), "host=old password=y");
@@ -36,6 +36,6 @@ class SlotRowsIT extends OneCluster {
 
     assertThat(upstreams.read()).containsExactly(Map.entry(heir.id(), "host=old password=y"));
     String other = KEY.replace('M', 'N');
-    assertThat(new UpstreamRows(database, SecretTools.sealing(other, null)).read()).isEmpty();
+    assertThat(new UpstreamRows(database, SecretTools.sealer(other, null)).read()).isEmpty();
   }
 }

@@ -2,7 +2,7 @@ package org.failoverdashboard.history.api.charts;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**

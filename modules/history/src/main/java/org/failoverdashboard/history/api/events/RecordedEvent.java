@@ -1,6 +1,6 @@
 package org.failoverdashboard.history.api.events;
 
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * An event and its place in the store. Also fired as a CDI event when it first becomes known here,

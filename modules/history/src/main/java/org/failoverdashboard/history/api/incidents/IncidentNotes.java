@@ -1,8 +1,8 @@
 package org.failoverdashboard.history.api.incidents;
 
 import java.util.UUID;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,7 +2,7 @@ package org.failoverdashboard.history.api.past;
 
 import java.time.Instant;
 import java.util.List;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,8 +3,8 @@ package org.failoverdashboard.history.api.past;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Region;
 
 /**
  * Everything that is shown, as it was at a moment of the past.

@@ -1,7 +1,7 @@
 package org.failoverdashboard.history.api.past;
 
 import java.time.Instant;
-import org.failoverdashboard.monitoring.api.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.jspecify.annotations.Nullable;
 
 /**

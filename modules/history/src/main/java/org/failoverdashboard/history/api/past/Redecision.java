@@ -3,7 +3,7 @@ package org.failoverdashboard.history.api.past;
 import java.time.Instant;
 import java.util.List;
 import org.failoverdashboard.core.api.Decision;
-import org.failoverdashboard.monitoring.api.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /**
  * What would have been decided under another policy.

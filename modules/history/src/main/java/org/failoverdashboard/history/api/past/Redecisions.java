@@ -3,7 +3,7 @@ package org.failoverdashboard.history.api.past;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.policy.Policy;
 
 /** Decides again about recorded moments, under another policy, without any effect. */
 public interface Redecisions {

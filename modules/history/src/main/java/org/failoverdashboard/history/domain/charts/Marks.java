@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.history.api.charts.Mark;
 import org.failoverdashboard.history.api.charts.Mark.Kind;
-import org.failoverdashboard.regions.api.Amounts;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /** What is marked in charts, from a cluster's events: each incident and each restart once. */

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.failoverdashboard.history.api.charts.Sample;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.NodeId;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a sample of every node that is watched. Used by one thread at a time. */

@@ -17,7 +17,7 @@ import org.failoverdashboard.history.api.incidents.Incident.Holder;
 import org.failoverdashboard.history.api.incidents.Incident.Kind;
 import org.failoverdashboard.history.api.incidents.Incident.Phase;
 import org.failoverdashboard.history.api.incidents.Incident.State;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** What an incident's events add up to. */

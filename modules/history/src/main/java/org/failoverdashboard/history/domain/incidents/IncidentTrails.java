@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * The events of the newest incidents, and of older ones that have not ended; each event once. Not

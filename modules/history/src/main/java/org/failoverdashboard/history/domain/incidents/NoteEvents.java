@@ -12,9 +12,9 @@ import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Done;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
 import org.failoverdashboard.history.api.incidents.IncidentReport.Note;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Notes and follow-ups as events: what they are made of, and what a report makes of them. */

@@ -12,9 +12,9 @@ import java.util.TreeSet;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.history.api.past.InventoryProof.Difference;
 import org.failoverdashboard.history.domain.events.PayloadJson;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyForm;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /** The states of all regions and clusters, by stream, as {@link InventoryProjection} has them. */

@@ -16,12 +16,11 @@ import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecision.Step;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Diagnoses;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +133,7 @@ public final class Redecider {
     Diagnosis meaning =
         meansTheSame(cluster.policy(), policy)
             ? snapshot.diagnosis()
-            : Diagnoses.of(seen, snapshot.nowNanos());
+            : Diagnosis.of(seen, snapshot.nowNanos());
     List<Vote> votes =
         snapshot.votes().stream()
             .map(vote ->

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastNode;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.monitoring.api.NodeView;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** The conditions of a search in the audit, each put behind those that a statement has already. */

@@ -27,9 +27,9 @@ import org.failoverdashboard.history.domain.charts.Lateness;
 import org.failoverdashboard.history.domain.charts.Levels;
 import org.failoverdashboard.history.domain.charts.Marks;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Answers with the level of samples that fits, and with finer ones where it does not reach yet. */

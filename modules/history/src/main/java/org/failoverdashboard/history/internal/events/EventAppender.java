@@ -18,9 +18,9 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
-import org.failoverdashboard.regions.api.CurrentRequest;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.StaleVersionException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.events.CurrentRequest;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Appends to the table {@code event}.

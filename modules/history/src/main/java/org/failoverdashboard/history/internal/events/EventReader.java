@@ -16,7 +16,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */

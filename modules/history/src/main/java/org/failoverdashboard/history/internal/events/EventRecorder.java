@@ -1,7 +1,7 @@
 package org.failoverdashboard.history.internal.events;
 
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Takes events from whoever made them, at once: into memory, where everybody sees them, and into

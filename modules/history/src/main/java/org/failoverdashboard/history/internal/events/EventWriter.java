@@ -13,8 +13,8 @@ import org.failoverdashboard.history.api.events.Durability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Carries events from the queue to the store, and what other observers stored into memory.

@@ -13,11 +13,11 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.EventStore;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Appends events in a caller's transaction, and ends the incidents that nobody else will.

@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.domain.incidents.IncidentTrails;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * The newest events and incidents, and older incidents that have not ended, in memory: what just

@@ -14,7 +14,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.RetiredEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentTrails;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Brings into memory what the store holds: at the start the newest, then whatever is appended, by

@@ -16,12 +16,12 @@ import org.failoverdashboard.history.api.incidents.UnknownIncidentException;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.StaleVersionException;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.StaleVersionException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Turns what people add to incidents into events of the cluster. */

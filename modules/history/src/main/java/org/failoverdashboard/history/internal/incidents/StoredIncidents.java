@@ -19,7 +19,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.StoreFollower;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /** Answers with the newest incidents from memory and with older ones from the store. */

@@ -15,10 +15,10 @@ import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Counts from the incidents of the store, and from those in memory that are not written yet. */

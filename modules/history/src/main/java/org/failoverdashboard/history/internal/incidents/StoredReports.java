@@ -21,10 +21,10 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Makes reports from the store, from what waits to be written, and from samples. */
 public final class StoredReports implements IncidentReports {

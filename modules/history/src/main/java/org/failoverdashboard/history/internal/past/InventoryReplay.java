@@ -13,7 +13,7 @@ import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.InventoryStates;
 import org.failoverdashboard.history.domain.past.KeptState;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /** Makes the inventory anew from events alone, and holds it against its tables. */
 public final class InventoryReplay {

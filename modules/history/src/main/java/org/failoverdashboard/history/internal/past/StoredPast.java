@@ -28,10 +28,10 @@ import org.failoverdashboard.history.domain.past.PastProjection.Existence;
 import org.failoverdashboard.history.domain.past.PastRegions;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Region;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Region;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Answers from recorded views, samples, and what else the store holds up to the moment. */

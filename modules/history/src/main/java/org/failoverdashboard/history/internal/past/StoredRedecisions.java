@@ -9,8 +9,8 @@ import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecisions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.past.Redecider;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Policy;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
  * Decides again about what the store holds.

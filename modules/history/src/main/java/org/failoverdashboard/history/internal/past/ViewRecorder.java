@@ -5,13 +5,13 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.history.domain.past.ViewChanges;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventRecorder;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.LiveState;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Records what this observer sees of clusters whenever that changes, to go back in time. */
 public final class ViewRecorder {

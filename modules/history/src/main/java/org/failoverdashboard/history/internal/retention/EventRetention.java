@@ -21,10 +21,10 @@ import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.KeptState;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -17,7 +17,7 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What is done to stored samples from time to time. Every observer does it; nothing is done twice.

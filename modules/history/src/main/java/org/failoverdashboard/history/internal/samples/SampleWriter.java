@@ -8,7 +8,7 @@ import java.util.List;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Carries samples from the queue to the store.

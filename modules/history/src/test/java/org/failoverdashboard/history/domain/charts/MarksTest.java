@@ -10,8 +10,8 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.charts.Mark;
 import org.failoverdashboard.history.api.charts.Mark.Kind;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class MarksTest {

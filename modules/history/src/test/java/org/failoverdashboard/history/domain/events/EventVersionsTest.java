@@ -26,9 +26,9 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
 import org.failoverdashboard.history.domain.incidents.ReportProjection;
 import org.failoverdashboard.history.domain.past.ViewEvents;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.regions.api.DomainEvent;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /**

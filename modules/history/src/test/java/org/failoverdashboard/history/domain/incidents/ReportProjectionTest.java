@@ -14,10 +14,10 @@ import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.api.incidents.IncidentReport.FollowUp;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 class ReportProjectionTest {

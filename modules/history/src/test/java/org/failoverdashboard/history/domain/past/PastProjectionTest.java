@@ -14,12 +14,12 @@ import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
 import org.failoverdashboard.history.domain.past.PastProjection.Existence;
 import org.failoverdashboard.history.domain.past.PastProjection.Series;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.NodeState;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Region;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -17,28 +17,26 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecision.Step;
 import org.failoverdashboard.history.domain.events.PayloadJson;
-import org.failoverdashboard.monitoring.api.ClusterObservations;
-import org.failoverdashboard.monitoring.api.Diagnoses;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.Diagnosis.Kind;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.NodeObservations;
-import org.failoverdashboard.monitoring.api.Observation;
-import org.failoverdashboard.monitoring.api.ProbeResult;
-import org.failoverdashboard.monitoring.api.ServerState;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.Lsn;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.Policy;
-import org.failoverdashboard.regions.api.PolicyChanges;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Promotion;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +46,7 @@ class RedeciderTest {
   private static final long MS = 1_000_000;
   private static final Node PRIMARY = node("eu", 1);
   private static final Node STANDBY = node("us", 2);
-  private static final Policy LOSING =
-      PolicyChanges.on(Policy.DEFAULT, PolicyForm.losing(1_000L, 0L, 0L));
+  private static final Policy LOSING = PolicyForm.losing(1_000L, 0L, 0L).over(Policy.DEFAULT);
 
   private final List<DomainEvent> events = new ArrayList<>();
 
@@ -137,8 +134,7 @@ class RedeciderTest {
   }
 
   private Redecision redecide(PolicyForm form) {
-    return Redecider.redecide(
-        events, then -> PolicyChanges.on(then, form), BEGIN, BEGIN.plusSeconds(60), true);
+    return Redecider.redecide(events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
   }
 
   private static PolicyForm silence(long ms) {
@@ -174,7 +170,7 @@ class RedeciderTest {
             false,
             1);
     ClusterObservations seen = new ClusterObservations(cluster, List.of(primary, standby));
-    Diagnosis diagnosis = Diagnoses.of(seen, 0);
+    Diagnosis diagnosis = Diagnosis.of(seen, 0);
     Snapshot snapshot =
         new Snapshot(
             seen,

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import org.failoverdashboard.monitoring.api.Sight;
-import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.sharing.Sight;
+import org.failoverdashboard.monitoring.api.sharing.Sights;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What was heard of the other observers.

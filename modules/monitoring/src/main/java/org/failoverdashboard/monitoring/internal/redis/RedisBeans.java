@@ -11,16 +11,16 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.monitoring.api.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.SharedCounts;
-import org.failoverdashboard.monitoring.api.SightChanged;
-import org.failoverdashboard.monitoring.api.Sights;
-import org.failoverdashboard.monitoring.api.Watching;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.monitoring.api.sharing.Sights;
+import org.failoverdashboard.monitoring.api.sharing.Sights.SightChanged;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.internal.MonitoringTimers;
 import org.failoverdashboard.monitoring.internal.redis.Outbox.News;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryChanged;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Puts sharing through Redis together. */
 @ApplicationScoped
@@ -34,9 +34,9 @@ class RedisBeans {
       @ConfigProperty(name = "failover.redis.url", defaultValue = "redis://127.0.0.1:6379")
           String url,
       @ConfigProperty(name = "failover.redis.ca.file") Optional<String> authorities,
-      Watching watching,
+      ClusterWatches watches,
       Time time) {
-    return RedisLiveStore.at(url, authorities.map(Path::of), watching, threads, time);
+    return RedisLiveStore.at(url, authorities.map(Path::of), watches, threads, time);
   }
 
   @Produces
@@ -50,9 +50,9 @@ class RedisBeans {
   @Singleton
   @Typed({HeardSights.class, Sights.class})
   HeardSights sights(
-      Watching watching, Inventory inventory, Event<SightChanged> changed, Time time) {
+      ClusterWatches watches, Inventory inventory, Event<SightChanged> changed, Time time) {
     return new HeardSights(
-        watching.observer(),
+        watches.observer(),
         sight -> {
           if (inventory
               .cluster(sight.cluster())

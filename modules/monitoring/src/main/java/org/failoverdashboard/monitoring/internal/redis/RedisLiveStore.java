@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.RedisHealth;
-import org.failoverdashboard.monitoring.api.SharedCounts;
-import org.failoverdashboard.monitoring.api.Watching;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
+import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
@@ -36,7 +36,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private record Ping(boolean answered, long atNanos) {}
 
   private final RedissonClient redis;
-  private final Watching watching;
+  private final ClusterWatches watches;
   private final ThreadFactory threads;
   private final Time time;
   private final Outbox outbox = new Outbox();
@@ -46,9 +46,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private boolean failing;
   private @Nullable Ping lastPing;
 
-  RedisLiveStore(RedissonClient redis, Watching watching, ThreadFactory threads, Time time) {
+  RedisLiveStore(RedissonClient redis, ClusterWatches watches, ThreadFactory threads, Time time) {
     this.redis = redis;
-    this.watching = watching;
+    this.watches = watches;
     this.threads = threads;
     this.time = time;
     this.writer = threads.newThread(this::writeAll);
@@ -56,15 +56,20 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   /** Shares through the Redis at that address, in the form of {@code FAILOVER_REDIS_URL}. */
-  public static RedisLiveStore at(String url, Watching watching, ThreadFactory threads, Time time) {
-    return new RedisLiveStore(RedisClient.of(RedisUrl.parse(url)), watching, threads, time);
+  public static RedisLiveStore at(
+      String url, ClusterWatches watches, ThreadFactory threads, Time time) {
+    return new RedisLiveStore(RedisClient.of(RedisUrl.parse(url)), watches, threads, time);
   }
 
   /** The same over TLS, trusting who signs by that file (PEM) where one is given. */
   static RedisLiveStore at(
-      String url, Optional<Path> authorities, Watching watching, ThreadFactory threads, Time time) {
+      String url,
+      Optional<Path> authorities,
+      ClusterWatches watches,
+      ThreadFactory threads,
+      Time time) {
     return new RedisLiveStore(
-        RedisClient.of(RedisUrl.parse(url), authorities), watching, threads, time);
+        RedisClient.of(RedisUrl.parse(url), authorities), watches, threads, time);
   }
 
   public void start() {
@@ -92,7 +97,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
           .addListener(
               String.class,
               (_, editor) -> {
-                if (!editor.equals(watching.observer())) {
+                if (!editor.equals(watches.observer())) {
                   threads.newThread(editedElsewhere).start();
                 }
               });
@@ -125,9 +130,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     threads
         .newThread(() -> {
           try {
-            redis
-                .getTopic(SharedState.INVENTORY, StringCodec.INSTANCE)
-                .publish(watching.observer());
+            redis.getTopic(SharedState.INVENTORY, StringCodec.INSTANCE).publish(watches.observer());
           } catch (RuntimeException unreachable) {
             LOG.log(Level.DEBUG, "an edit is not told: the others read it later", unreachable);
           }
@@ -186,7 +189,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   private void write(ClusterView view) throws InterruptedException {
-    var seen = watching.cluster(view.id()).orElse(null);
+    var seen = watches.cluster(view.id()).orElse(null);
     if (seen == null) {
       return;
     }
@@ -194,7 +197,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       SharedState.write(
           redis,
           SharedDocument.of(
-              watching.observer(), view, seen.observations(), time.nanoTime(), time.now()));
+              watches.observer(), view, seen.observations(), time.nanoTime(), time.now()));
       becomes(false, "");
     } catch (RuntimeException unreachable) {
       if (closed) {

@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.internal.redis;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.redisson.api.BatchOptions;
 import org.redisson.api.BatchOptions.ExecutionMode;
 import org.redisson.api.RBatch;

@@ -5,14 +5,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.monitoring.api.SimulatedFault;
-import org.failoverdashboard.monitoring.api.Simulation;
-import org.failoverdashboard.monitoring.api.Simulation.Place;
-import org.failoverdashboard.monitoring.api.SimulationTarget;
+import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
+import org.failoverdashboard.monitoring.api.simulation.Simulation;
+import org.failoverdashboard.monitoring.api.simulation.Simulation.Place;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.internal.simulation.LabLine.LabRefusedException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**

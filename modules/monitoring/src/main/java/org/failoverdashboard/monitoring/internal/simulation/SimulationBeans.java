@@ -10,14 +10,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.monitoring.api.Simulations;
-import org.failoverdashboard.monitoring.api.SimulationsChanged;
+import org.failoverdashboard.monitoring.api.simulation.Simulations;
+import org.failoverdashboard.monitoring.api.simulation.Simulations.SimulationsChanged;
 import org.failoverdashboard.monitoring.internal.simulation.RunningSimulations.Surroundings;
 import org.failoverdashboard.regions.api.ControlDatabase;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Offers simulations for injection. */
 @ApplicationScoped

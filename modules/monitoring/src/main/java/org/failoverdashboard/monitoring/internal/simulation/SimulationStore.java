@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.monitoring.api.SimulatedFault;
-import org.failoverdashboard.monitoring.api.Simulation;
-import org.failoverdashboard.monitoring.api.SimulationTarget;
+import org.failoverdashboard.monitoring.api.simulation.SimulatedFault;
+import org.failoverdashboard.monitoring.api.simulation.Simulation;
+import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
-import org.failoverdashboard.regions.api.Actor;
+import org.failoverdashboard.regions.api.events.Actor;
 
 /** Simulations in the control database, which knows for all observers what runs. */
 final class SimulationStore {

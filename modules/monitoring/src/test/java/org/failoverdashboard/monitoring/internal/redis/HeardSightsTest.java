@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.Scene;
-import org.failoverdashboard.monitoring.api.ClusterView;
-import org.failoverdashboard.monitoring.api.Diagnosis;
-import org.failoverdashboard.monitoring.api.FailureKind;
-import org.failoverdashboard.monitoring.api.Sight;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.sharing.Sight;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
 import org.junit.jupiter.api.Test;
 

@@ -15,7 +15,7 @@ import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.lab.fixture.Eventually;
-import org.failoverdashboard.regions.api.Time;
+import org.failoverdashboard.regions.api.time.Time;
 
 /** Several real Redis processes that belong together. */
 final class RedisProcesses implements AutoCloseable {

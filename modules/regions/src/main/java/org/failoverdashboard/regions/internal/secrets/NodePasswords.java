@@ -9,31 +9,31 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.ClusterId;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.NodeId;
-import org.failoverdashboard.regions.api.PatroniApi;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.domain.PasswordReference;
 import org.jspecify.annotations.Nullable;
 
 /** Follows what is stored of a node's password to the password itself. */
 @Dependent
 public final class NodePasswords {
-  private final Sealing sealing;
+  private final Sealer sealer;
   private final Function<String, @Nullable String> environment;
   private final SecretFiles files;
 
   @Inject
   public NodePasswords(
-      Sealing sealing,
+      Sealer sealer,
       @ConfigProperty(name = "failover.secrets.directory") Optional<String> directory) {
-    this(sealing, System::getenv, new SecretFiles(directory.map(Path::of)));
+    this(sealer, System::getenv, new SecretFiles(directory.map(Path::of)));
   }
 
   public NodePasswords(
-      Sealing sealing, Function<String, @Nullable String> environment, SecretFiles files) {
-    this.sealing = sealing;
+      Sealer sealer, Function<String, @Nullable String> environment, SecretFiles files) {
+    this.sealer = sealer;
     this.environment = environment;
     this.files = files;
   }
@@ -43,7 +43,7 @@ public final class NodePasswords {
    */
   public String of(NodeId node, StoredAccess access) {
     if (access.encrypted() != null) {
-      return sealing.open(node.value(), access.encrypted());
+      return sealer.open(node.value(), access.encrypted());
     }
     return behind(access.reference());
   }
@@ -57,7 +57,7 @@ public final class NodePasswords {
     byte[] secret = patroni.secret();
     return secret == null
         ? patroni.api()
-        : patroni.api().opened(sealing.open(cluster.value(), secret));
+        : patroni.api().opened(sealer.open(cluster.value(), secret));
   }
 
   /** Whether exactly this password is stored encrypted; false also when it cannot be opened. */
@@ -68,7 +68,7 @@ public final class NodePasswords {
   /** The same of what is stored for the thing of that id. */
   public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
     try {
-      return sealed != null && sealing.open(context, sealed).equals(password);
+      return sealed != null && sealer.open(context, sealed).equals(password);
     } catch (MissingSecretException doesNotOpen) {
       return false;
     }

@@ -13,7 +13,7 @@ import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.HKDFParameterSpec;
-import org.failoverdashboard.regions.api.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 
 /**
  * Encrypts the passwords of nodes: AES-256-GCM (NIST SP 800-38D) under a key derived by HKDF (RFC

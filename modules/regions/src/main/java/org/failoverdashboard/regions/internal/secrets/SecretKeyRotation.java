@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
-import org.failoverdashboard.regions.api.SecretTools.Resealed;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
+import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +57,7 @@ public final class SecretKeyRotation {
   }
 
   /** What opens with either and seals with the first. */
-  public static Sealing sealing(String key, @Nullable String previous) {
+  public static Sealer sealer(String key, @Nullable String previous) {
     return new SecretKeys(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 

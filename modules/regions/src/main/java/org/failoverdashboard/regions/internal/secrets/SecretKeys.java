@@ -3,14 +3,14 @@ package org.failoverdashboard.regions.internal.secrets;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.regions.api.MissingSecretException;
-import org.failoverdashboard.regions.api.Sealing;
+import org.failoverdashboard.regions.api.secrets.MissingSecretException;
+import org.failoverdashboard.regions.api.secrets.Sealer;
 
 /**
  * Seals with the program's secret key; without one only sealing and opening fail. While a key is
  * replaced by another, both open.
  */
-public final class SecretKeys implements Sealing {
+public final class SecretKeys implements Sealer {
   private final Optional<SecretBox> box;
   private final Optional<SecretBox> other;
 

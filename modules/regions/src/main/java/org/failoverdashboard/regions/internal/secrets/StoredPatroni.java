@@ -1,7 +1,7 @@
 package org.failoverdashboard.regions.internal.secrets;
 
 import java.nio.ByteBuffer;
-import org.failoverdashboard.regions.api.PatroniApi;
+import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,14 +9,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.failoverdashboard.regions.api.Network;
-import org.failoverdashboard.regions.api.NoServers;
+import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
+import org.failoverdashboard.regions.api.network.Network;
 
 /**
  * Which servers may be connected to at all: whoever may declare a node could otherwise have the
  * program knock at any door of its network.
  *
- * <p>Never those of {@link NoServers}. Where a list is configured, nothing else than what it names.
+ * <p>Never those of {@link ForbiddenAddresses}. Where a list is configured, nothing else than what
+ * it names.
  */
 @Dependent
 final class AddressRules {
@@ -54,7 +55,7 @@ final class AddressRules {
     } catch (UnknownHostException unresolved) {
       return unlisted(host, false);
     }
-    return NoServers.refusal(host, addresses)
+    return ForbiddenAddresses.refusal(host, addresses)
         .or(() -> unlisted(host, Stream.of(addresses).allMatch(this::inNetwork)));
   }
 

@@ -18,23 +18,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.Actor;
-import org.failoverdashboard.regions.api.Cluster;
-import org.failoverdashboard.regions.api.ConnectionString;
-import org.failoverdashboard.regions.api.DomainEvent;
-import org.failoverdashboard.regions.api.Ids;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.InventoryConflictException;
-import org.failoverdashboard.regions.api.InventoryEdit;
-import org.failoverdashboard.regions.api.InventoryEditor;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.PolicyField;
-import org.failoverdashboard.regions.api.PolicyForm;
-import org.failoverdashboard.regions.api.Promotion;
-import org.failoverdashboard.regions.api.SynchronousCommits;
-import org.failoverdashboard.regions.api.Time;
-import org.failoverdashboard.regions.api.WaitingList;
+import org.failoverdashboard.regions.api.edits.InventoryEdit;
+import org.failoverdashboard.regions.api.edits.InventoryEditor;
+import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.inventory.Promotion;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.QuorumList;
+import org.failoverdashboard.regions.api.postgres.SynchronousCommits;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.domain.SynchronousPlan;
 import org.failoverdashboard.regions.domain.SynchronousPlan.Server;
 import org.failoverdashboard.regions.internal.servers.ReplacedSettings.Before;
@@ -166,7 +166,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
   }
 
   private static boolean isOurs(String names) {
-    return WaitingList.nodes(names).isPresent();
+    return QuorumList.nodes(names).isPresent();
   }
 
   /** Before anything is changed, and by whom: what a server has is seen on it alone. */

@@ -10,8 +10,8 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
-import org.failoverdashboard.regions.api.ClusterId;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.internal.Causes;
 import org.jspecify.annotations.Nullable;
 

@@ -7,13 +7,13 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Properties;
-import org.failoverdashboard.regions.api.Credentials;
-import org.failoverdashboard.regions.api.HostPort;
-import org.failoverdashboard.regions.api.InvalidInputException;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.ServerTls;
-import org.failoverdashboard.regions.api.SessionSettings;
+import org.failoverdashboard.regions.api.errors.InvalidInputException;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.network.ServerTls;
+import org.failoverdashboard.regions.api.postgres.SessionSettings;
 import org.postgresql.Driver;
 
 /** Signs in to a server that somebody wants to register. */

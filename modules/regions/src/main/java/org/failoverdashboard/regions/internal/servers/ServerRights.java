@@ -3,12 +3,12 @@ package org.failoverdashboard.regions.internal.servers;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.List;
-import org.failoverdashboard.regions.api.Inventory;
-import org.failoverdashboard.regions.api.Node;
-import org.failoverdashboard.regions.api.NodeRight;
-import org.failoverdashboard.regions.api.NodeRights;
-import org.failoverdashboard.regions.api.NotInInventoryException;
-import org.failoverdashboard.regions.api.RightQuestions;
+import org.failoverdashboard.regions.api.errors.NotInInventoryException;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.NodeRight;
+import org.failoverdashboard.regions.api.postgres.NodeRights;
+import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
 /** Asks over a connection of its own, made for the question. */
 @ApplicationScoped

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Set;
-import org.failoverdashboard.regions.api.SettingsFiles;
+import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 

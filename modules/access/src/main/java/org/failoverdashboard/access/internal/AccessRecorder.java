@@ -1,0 +1,36 @@
+package org.failoverdashboard.access.internal;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
+import java.util.List;
+import java.util.Map;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.time.Ids;
+import org.failoverdashboard.regions.api.time.Time;
+import org.hibernate.Session;
+
+/** What changes people and keys is recorded in the transaction of the change, or neither is. */
+@ApplicationScoped
+public class AccessRecorder {
+  @PersistenceContext(unitName = "control")
+  private EntityManager entities;
+
+  @Inject private EventStore store;
+  @Inject private Event<DomainEvent> happened;
+  @Inject private Ids ids;
+  @Inject private Time time;
+
+  /** Call it last in a transaction; whoever listens hears of it once that is committed. */
+  public void tell(String type, Actor by, String reason, Map<String, Object> payload) {
+    DomainEvent event =
+        new DomainEvent(ids.next(), "access", type, time.now(), by, null, reason, payload);
+    entities.flush();
+    entities.unwrap(Session.class).doWork(connection -> store.append(connection, List.of(event)));
+    happened.fire(event);
+  }
+}

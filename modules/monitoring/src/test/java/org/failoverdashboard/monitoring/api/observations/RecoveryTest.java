@@ -1,0 +1,141 @@
+package org.failoverdashboard.monitoring.api.observations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.monitoring.Servers.cutStandby;
+import static org.failoverdashboard.monitoring.Servers.disconnectedStandby;
+import static org.failoverdashboard.monitoring.Servers.primary;
+import static org.failoverdashboard.monitoring.Servers.recovering;
+import static org.failoverdashboard.monitoring.Servers.reporting;
+import static org.failoverdashboard.monitoring.Servers.standbyOf;
+
+import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RecoveryTest {
+  @ParameterizedTest(name = "received {0}, startup process waits for {1}: {2}")
+  @CsvSource({
+    "0/2000, , true",
+    ", Timeout/RecoveryRetrieveRetryInterval, true",
+    ", Activity/RecoveryWalStream, true",
+    ", IPC/RecoveryWalStream, true",
+    ", Timeout/RecoveryApplyDelay, false",
+    ", IPC/RestoreCommand, false",
+    ", '', false",
+    ", , false"
+  })
+  void isCompleteOnceItsOwnWalIsReplayed(
+      @Nullable String received, @Nullable String startup, boolean complete) {
+    Lsn end = received == null ? null : Lsn.parse(received);
+
+    assertThat(Recovery.of(end, Lsn.parse("0/1000"), startup, "0").complete()).isEqualTo(complete);
+  }
+
+  @ParameterizedTest(name = "{0}, delay {1}, {2} received: {3}")
+  @CsvSource({
+    "IPC/RestoreCommand, 0, 0/1000, its restore_command is running",
+    "IPC/RecoveryEndCommand, 0, 0/1000, its recovery_end_command is running",
+    "IPC/RecoveryConflictSnapshot, 0, 0/1000, sessions of clients hold its replay up",
+    "Lock/relation, 0, 0/1000, sessions of clients hold its replay up",
+    "BufferPin/BufferPin, 0, 0/1000, sessions of clients hold its replay up",
+    "LWLock/WALWrite, 0, 0/1000,",
+    ", 1h, 0/1000, its replay is delayed by 1h (recovery_min_apply_delay)",
+    ", 0, 0/20000000, it has more than 256 MB of WAL to replay",
+    ", 0, 0/1000,"
+  })
+  void whatHoldsAPromotionUpIsNamed(
+      @Nullable String startup, String delay, String received, @Nullable String heldUpBy) {
+    assertThat(Recovery.of(Lsn.parse(received), Lsn.parse("0/1000"), startup, delay).heldUpBy())
+        .isEqualTo(heldUpBy);
+  }
+
+  /**
+   * The rest of a record that was cut off there is of no use, and goes when the server restarts.
+   */
+  @Test
+  void whatWasReceivedUpToTheEndOfAPageMayBreakOffInARecord() {
+    assertThat(held("0/4000", "0/3F00")).isEqualTo(Lsn.parse("0/3F00"));
+    assertThat(held("0/4010", "0/3F00")).isEqualTo(Lsn.parse("0/4010"));
+  }
+
+  private static Lsn held(String received, String replayed) {
+    return Recovery.of(Lsn.parse(received), Lsn.parse(replayed), null, "0").held();
+  }
+
+  @Test
+  void whatAStandbyHeldOnceItStillHas() {
+    Scene scene = Scene.healthy("eu", "us");
+    scene.answers("us", recovering(standbyOf("eu", "0/2010"), at("0/2010")));
+    scene.answers("us", recovering(standbyOf("eu", "0/1010"), at("0/1010")));
+
+    NodeObservations us = scene.seen().others().getFirst();
+    assertThat(us.held()).isEqualTo(Lsn.parse("0/2010"));
+    assertThat(scene.seen().heldBefore(us)).isEqualTo(Lsn.parse("0/2010"));
+  }
+
+  /**
+   * Where each server calls itself walreceiver. Of {@code us} and {@code ap} only the first
+   * streamed, and confirmed 0/3000.
+   *
+   * @param usNow where it stands now; empty when it does not answer
+   */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "it is there and holds it, 0/3000, 0/0, 0/3000",
+    "it came back with less, 0/2800, 0/3000, 0/3000",
+    "it is away, , 0/3000, 0/3000"
+  })
+  void whatOneOfSeveralOfANameConfirmedIsMissedUnlessItHoldsIt(
+      String where, @Nullable String usNow, String apHeld, String usHeld) {
+    Lsn at = Lsn.parse("0/3000");
+    Scene scene =
+        Scene.healthy("eu", "us", "ap")
+            .answers("us", reporting("walreceiver", standbyOf("eu", "0/1000")))
+            .at(10)
+            .answers(
+                "eu",
+                primary(
+                    "0/3000",
+                    new Sender("walreceiver", "streaming", "quorum", at, at, at, at, null)))
+            .at(20)
+            .answers("ap", reporting("walreceiver", disconnectedStandby("0/2000")));
+    if (usNow == null) {
+      scene.fails("us", FailureKind.REFUSED);
+    } else {
+      scene.answers("us", reporting("walreceiver", disconnectedStandby(usNow)));
+    }
+
+    ClusterObservations seen = scene.seen();
+    assertThat(seen.heldBefore(scene.seen("ap"))).isEqualTo(Lsn.parse(apHeld));
+    assertThat(seen.confirmedBy(scene.seen("us"))).isEqualTo(Lsn.parse(usHeld));
+  }
+
+  private static Recovery at(String position) {
+    return Recovery.of(Lsn.parse(position), Lsn.parse(position), null, "0");
+  }
+
+  @Test
+  void aCutStandbyKeepsTheNameUnderWhichItReported() {
+    Scene scene = Scene.healthy("eu", "us");
+    assertThat(scene.seen().others().getFirst().receiverName()).isEqualTo("us");
+
+    scene.answers("us", reporting("db_us", standbyOf("eu", "0/1000")));
+    scene.answers("us", reporting("15/main", cutStandby("0/1000")));
+
+    assertThat(scene.seen().reportingAs("DB_US")).hasSize(1);
+  }
+
+  /** Only its receiver tells it, and that one is about to connect. */
+  @Test
+  void aNameFromAServiceFileIsKept() {
+    Scene scene = Scene.healthy("eu", "us");
+    scene.answers("us", reporting("db_us", standbyOf("eu", "0/1000")));
+    scene.answers("us", reporting(null, standbyOf("eu", "0/1000")));
+
+    assertThat(scene.seen().reportingAs("db_us")).hasSize(1);
+  }
+}

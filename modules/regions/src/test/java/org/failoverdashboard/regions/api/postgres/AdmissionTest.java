@@ -1,0 +1,32 @@
+package org.failoverdashboard.regions.api.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+  @Test
+  void theProgramGetsTheRolesOfTheScriptAndNoMore() {
+    Admission admission = Admission.of("failover", "postgres", "10.0.0.9", 5433);
+
+    assertThat(admission.sql())
+        .contains("CREATE ROLE failover_act NOLOGIN;", "GRANT failover_act TO failover;")
+        .endsWith("SET password_encryption = 'scram-sha-256';\n\\password failover\n")
+        .doesNotContain("SUPERUSER", "--");
+    assertThat(admission.hba())
+        .isEqualTo("hostssl  postgres  failover  10.0.0.9/32  scram-sha-256");
+    assertThat(admission.command())
+        .startsWith("echo 'hostssl  postgres  failover  10.0.0.9/32  scram-sha-256' >>\"$(psql")
+        .contains("psql -p 5433 -XAtc 'SHOW hba_file'", "psql -p 5433 -XAtc 'SELECT pg_reload");
+  }
+
+  @Test
+  void namesThatPostgresqlWouldReadOtherwiseAreQuoted() {
+    Admission admission = Admission.of("Failover", "all", "fd00::9", 5432);
+
+    assertThat(admission.sql()).contains("GRANT failover_act TO \"Failover\";");
+    assertThat(admission.hba()).contains("\"all\"  \"Failover\"  fd00::9/128");
+    assertThat(Admission.of("o'hara", "postgres", "10.0.0.9", 5432).command())
+        .contains("\"o'\\''hara\"");
+  }
+}
