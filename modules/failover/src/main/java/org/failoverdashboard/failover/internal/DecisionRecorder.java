@@ -26,6 +26,12 @@ import org.failoverdashboard.regions.api.time.Time;
 final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   static final String TYPE = "cluster.considered";
 
+  /**
+   * Writing a snapshot down keeps a core for milliseconds, and no virtual thread is taken off its
+   * core for another (JEP 444). So it waits until a failover that follows is over.
+   */
+  private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
+
   private final Consumer<DomainEvent> listeners;
   private final Allowance fleet;
   private final ThreadFactory threads;
@@ -55,8 +61,17 @@ final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   @Override
   public void decided(Snapshot snapshot, Decision decision) {
     if (troubles.worthRecording(snapshot, decision, () -> fleet.take(snapshot.nowNanos()))) {
-      // Writing it down takes a moment, which a failover does not wait for.
-      threads.newThread(() -> record(snapshot, decision)).start();
+      threads.newThread(() -> recordLater(snapshot, decision)).start();
+    }
+  }
+
+  private void recordLater(Snapshot snapshot, Decision decision) {
+    try {
+      time.sleep(AFTER_FAILOVER);
+      record(snapshot, decision);
+    } catch (InterruptedException stopped) {
+      record(snapshot, decision);
+      Thread.currentThread().interrupt();
     }
   }
 

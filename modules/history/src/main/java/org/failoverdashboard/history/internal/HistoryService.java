@@ -28,7 +28,8 @@ import org.failoverdashboard.history.internal.samples.SampleWriter;
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
-@ManagedThreadFactoryDefinition(name = HistoryService.THREADS)
+// Where the cores are busy they give way to a failover (jvm.options, ThreadPriorityPolicy).
+@ManagedThreadFactoryDefinition(name = HistoryService.THREADS, priority = Thread.MIN_PRIORITY)
 public class HistoryService {
   static final String THREADS = "java:app/concurrent/history";
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,23 +18,41 @@ import org.jspecify.annotations.Nullable;
  * Views that wait to be written: those with something new before those that only renew what is
  * known.
  *
- * <p>Invariant: at most one view for each cluster, its newest: however long nobody takes them, it
- * holds no more than there are clusters.
+ * <p>Invariant: at most one view of each cluster can be taken, and one is held: however long nobody
+ * takes them, they do not grow.
  */
 final class Outbox {
   private final Map<ClusterId, ClusterView> news = new LinkedHashMap<>();
+  private final Map<ClusterId, ClusterView> held = new HashMap<>();
   private final Map<ClusterId, ClusterView> renewals = new LinkedHashMap<>();
 
   /** It says something new. Returns at once. */
   synchronized void put(ClusterView view) {
     renewals.remove(view.id());
+    held.remove(view.id());
     news.put(view.id(), view);
     notifyAll();
   }
 
+  /**
+   * It says something new that waits for {@link #release}, unless a newer one is put before.
+   *
+   * @return whether none of that cluster was held yet
+   */
+  synchronized boolean hold(ClusterView view) {
+    return held.put(view.id(), view) == null;
+  }
+
+  synchronized void release(ClusterId cluster) {
+    ClusterView view = held.get(cluster);
+    if (view != null) {
+      put(view);
+    }
+  }
+
   /** It says what is known, so that it does not expire. Returns at once. */
   synchronized void renew(ClusterView view) {
-    if (!news.containsKey(view.id())) {
+    if (!news.containsKey(view.id()) && !held.containsKey(view.id())) {
       renewals.put(view.id(), view);
       notifyAll();
     }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.redis;
 
+import org.failoverdashboard.regions.api.ClusterId;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -32,6 +33,12 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private static final Duration PING_TIMEOUT = Duration.ofMillis(300);
   private static final Duration PING_REMEMBERED = Duration.ofSeconds(1);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
+
+  /**
+   * So long the view of a lost primary waits: its failover wants the cores, and no decision reads
+   * what is shared. The view with the new primary goes at once.
+   */
+  private static final Duration FAILOVER_FIRST = Duration.ofMillis(250);
 
   private record Ping(boolean answered, long atNanos) {}
 
@@ -112,7 +119,20 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
    * replaced.
    */
   public void share(ClusterView view) {
-    outbox.put(view);
+    if (!view.diagnosis().kind().lost()) {
+      outbox.put(view);
+    } else if (outbox.hold(view)) {
+      threads.newThread(() -> releaseLater(view.id())).start();
+    }
+  }
+
+  private void releaseLater(ClusterId cluster) {
+    try {
+      time.sleep(FAILOVER_FIRST);
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+    }
+    outbox.release(cluster);
   }
 
   /** Has the view written when nothing new waits, so that what is known does not expire. */

@@ -52,6 +52,30 @@ class OutboxTest {
   }
 
   @Test
+  void whatIsHeldIsTakenOnceItIsReleased() throws InterruptedException {
+    assertThat(outbox.hold(view("orders", 1))).isTrue();
+    assertThat(outbox.hold(view("orders", 2))).isFalse();
+    outbox.renew(view("orders", 1));
+    outbox.renew(view("catalog", 1));
+    assertThat(outbox.take()).isEqualTo(view("catalog", 1));
+
+    outbox.release(view("orders", 1).id());
+
+    assertThat(outbox.take()).isEqualTo(view("orders", 2));
+  }
+
+  @Test
+  void whatWasHeldIsNotWrittenAfterANewerOne() throws InterruptedException {
+    outbox.hold(view("orders", 1));
+    outbox.put(view("orders", 2));
+    outbox.release(view("orders", 1).id());
+    outbox.renew(view("catalog", 1));
+
+    assertThat(outbox.take()).isEqualTo(view("orders", 2));
+    assertThat(outbox.take()).isEqualTo(view("catalog", 1));
+  }
+
+  @Test
   void wakesWhoeverWaits() throws InterruptedException {
     ClusterView view = view("orders", 1);
     Thread.ofVirtual().start(() -> outbox.put(view));
