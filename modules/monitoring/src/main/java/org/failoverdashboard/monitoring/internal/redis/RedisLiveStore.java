@@ -16,7 +16,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
-import org.failoverdashboard.regions.api.ClusterId;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RedissonClient;
