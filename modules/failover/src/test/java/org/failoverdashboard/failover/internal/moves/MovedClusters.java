@@ -200,7 +200,7 @@ abstract class MovedClusters extends ThreeClusters {
     primary(number, primary);
   }
 
-  void assemble() {
+  final void assemble() {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
     Journal journal = new Journal(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
