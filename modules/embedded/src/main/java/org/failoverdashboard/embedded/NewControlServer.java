@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,13 +79,10 @@ public final class NewControlServer implements AutoCloseable {
    * its tools may be asked before. A user that is not made yet gets them then.
    */
   public void grantDailyWork() throws SQLException {
-    try (Connection connection = source.getConnection();
-        PreparedStatement grant =
-            connection.prepareStatement(
-                "select grant_daily_work(rolname) from pg_roles where rolname = ?::name")) {
-      grant.setString(1, dailyUser);
-      grant.execute();
-    }
+      try (Connection connection = source.getConnection()) {
+      String sql = "select grant_daily_work(rolname) from pg_roles where rolname = ?::name";
+      Sql.call(connection, sql, dailyUser);
+      }
   }
 
   /** All of it is there. */

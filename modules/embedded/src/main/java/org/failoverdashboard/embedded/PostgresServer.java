@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -125,10 +126,8 @@ public final class PostgresServer implements AutoCloseable {
     } catch (IOException e) {
       throw PostgresFailures.of("Cannot configure TLS of " + settings.name(), settings, e);
     }
-    try (Connection connection = connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute("alter system set ssl = on");
-      statement.execute("select pg_reload_conf()");
+    try (Connection connection = connect("postgres")) {
+Sql.execute(connection, "alter system set ssl = on", "select pg_reload_conf()");
     }
   }
 

@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -232,14 +233,11 @@ public final class LabCluster implements AutoCloseable {
 
   private static void execute(LabNode node, String database, String... commands)
       throws SQLException {
-    try (Connection connection = node.server().connect(database);
-        Statement statement = connection.createStatement()) {
+      try (Connection connection = node.server().connect(database)) {
       // There is no standby yet to wait for.
-      statement.execute("SET synchronous_commit = local");
-      for (String command : commands) {
-        statement.execute(command);
+      Sql.execute(connection, "SET synchronous_commit = local");
+      Sql.execute(connection, commands);
       }
-    }
   }
 
   private void startAll() {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,17 +62,13 @@ final class Rejoin {
    * Level API").
    */
   private static void cloneRunning(LabNode primary, Path to) throws SQLException, IOException {
-    try (Connection connection = primary.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute("SELECT pg_backup_start('rejoin', fast => true)");
+      try (Connection connection = primary.server().connect("postgres")) {
+      Sql.execute(connection, "SELECT pg_backup_start('rejoin', fast => true)");
       DataDirectories.clear(to);
       DataDirectories.copyRunning(primary.server().dataDirectory(), to);
-      try (ResultSet row =
-          statement.executeQuery(
-              "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)")) {
-        row.next();
-        Files.writeString(to.resolve("backup_label"), row.getString(1));
+      String stop = "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)";
+      String label = Sql.one(connection, stop, row -> row.getString(1));
+      Files.writeString(to.resolve("backup_label"), label);
       }
-    }
   }
 }

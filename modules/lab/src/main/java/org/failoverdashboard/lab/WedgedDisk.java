@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -94,20 +95,13 @@ public final class WedgedDisk implements AutoCloseable {
   }
 
   private static long backend(Connection session) throws SQLException {
-    try (Statement statement = session.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
-      row.next();
-      return row.getLong(1);
-    }
+      return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
   }
 
   private static void execute(PostgresServer server, String... commands) throws SQLException {
-    try (Connection connection = server.connect("postgres");
-        Statement statement = connection.createStatement()) {
-      for (String command : commands) {
-        statement.execute(command);
+      try (Connection connection = server.connect("postgres")) {
+      Sql.execute(connection, commands);
       }
-    }
   }
 
   /** The disk answers again, and what hung goes on; does nothing for a server that has ended. */

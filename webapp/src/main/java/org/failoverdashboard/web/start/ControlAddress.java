@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.start;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
 import jakarta.ejb.ConcurrencyManagement;
@@ -119,9 +120,8 @@ public class ControlAddress {
   }
 
   private void giveUpSessions() throws SQLException {
-    try (Connection connection = pool.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(GIVE_UP);
+    try {
+Sql.execute(pool, GIVE_UP);
     } catch (SQLException refused) {
       if (!STALE.equals(refused.getSQLState())) {
         throw refused;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.start;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -17,6 +18,7 @@ import javax.sql.DataSource;
  */
 final class DailyWork {
   private static final Logger LOG = System.getLogger(DailyWork.class.getName());
+  private static final Sql.Reading<String> TEXT = row -> row.getString(1);
 
   private static final String MAY_CHANGE =
       """
@@ -41,15 +43,13 @@ final class DailyWork {
    * @param days for how long events are kept
    */
   void settle(int days) throws SQLException {
-    String user = ask(daily, "select current_user");
-    try (Connection connection = owner.getConnection();
-        PreparedStatement grant = connection.prepareStatement("select grant_daily_work(?::name)")) {
-      grant.setString(1, user);
-      grant.execute();
+    String user = Sql.one(daily, "select current_user", TEXT);
+    try (Connection connection = owner.getConnection()) {
+Sql.call(connection, "select grant_daily_work(?::name)", user);
       keep(connection, days);
       makeRoom(connection);
     }
-    if (ask(daily, MAY_CHANGE).equals("f")) {
+    if (Sql.one(daily, MAY_CHANGE, TEXT).equals("f")) {
       LOG.log(Level.INFO, "The event store is append-only by grants: {0} may only append", user);
     } else {
       LOG.log(
@@ -62,39 +62,19 @@ final class DailyWork {
 
   /** An instance that was not given the owner leaves it as others settled it. */
   private static void keep(Connection connection, int days) throws SQLException {
-    if (ask(connection, "select has_table_privilege('event_keeping', 'UPDATE')").equals("f")) {
+    if (Sql.one(connection, "select has_table_privilege('event_keeping', 'UPDATE')", TEXT).equals("f")) {
       return;
     }
-    try (PreparedStatement statement =
-        connection.prepareStatement("update event_keeping set days = ? where days <> ?")) {
-      statement.setInt(1, days);
-      statement.setInt(2, days);
-      statement.execute();
-    }
+    Sql.update(connection, "update event_keeping set days = ? where days <> ?", days, days);
   }
 
   /** For more failovers than there are between two starts; a disk that is full by now has none. */
   private static void makeRoom(Connection connection) {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("select make_room(200)");
-      statement.execute(
+    try {
+Sql.execute(connection, "select make_room(200)", 
           "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
     } catch (SQLException full) {
       LOG.log(Level.WARNING, "No room is kept for failovers on a full disk", full);
-    }
-  }
-
-  private static String ask(DataSource source, String sql) throws SQLException {
-    try (Connection connection = source.getConnection()) {
-      return ask(connection, sql);
-    }
-  }
-
-  private static String ask(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getString(1);
     }
   }
 }

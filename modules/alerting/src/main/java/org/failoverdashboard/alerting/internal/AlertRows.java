@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -62,37 +63,21 @@ final class AlertRows {
 
   static List<Alert> read(Connection connection, String which, Object... arguments)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(SELECT + which)) {
-      bind(statement, arguments);
-      try (ResultSet row = statement.executeQuery()) {
-        List<Alert> alerts = new ArrayList<>();
-        while (row.next()) {
-          alerts.add(alert(row));
-        }
-        return alerts.isEmpty() ? alerts : told(connection, alerts);
-      }
-    }
+      List<Alert> alerts = Sql.list(connection, SELECT + which, AlertRows::alert, arguments);
+      return alerts.isEmpty() ? alerts : told(connection, alerts);
   }
 
   private static List<Alert> told(Connection connection, List<Alert> alerts) throws SQLException {
     Map<UUID, List<Alert.Told>> told = new HashMap<>();
-    try (PreparedStatement statement = connection.prepareStatement(TOLD)) {
-      statement.setArray(
-          1, connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
+    Sql.each(connection, TOLD, row -> told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
               .add(
                   new Alert.Told(
                       row.getString("name"),
                       row.getObject("notice", UUID.class),
-                      row.getObject("first_at", OffsetDateTime.class).toInstant(),
-                      row.getObject("last_at", OffsetDateTime.class).toInstant(),
+                      Sql.instant(row, "first_at"),
+                      Sql.instant(row, "last_at"),
                       row.getBoolean("in_hand"),
-                      row.getBoolean("over")));
-        }
-      }
-    }
+                      row.getBoolean("over"))), connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
         .map(alert -> alert.with(told.getOrDefault(alert.id(), List.of())))
         .toList();
@@ -100,8 +85,7 @@ final class AlertRows {
 
   /** False when it is open already. */
   static boolean insert(Connection connection, Alert alert) throws SQLException {
-    return change(
-            connection,
+    return Sql.update(connection,
             INSERT,
             alert.id(),
             alert.subject(),
@@ -115,25 +99,8 @@ final class AlertRows {
         == 1;
   }
 
-  /** How many rows that changed. */
-  static int change(Connection connection, String sql, @Nullable Object... arguments)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      bind(statement, arguments);
-      return statement.executeUpdate();
-    }
-  }
-
-  static void bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {
-    for (int i = 0; i < arguments.length; i++) {
-      Object argument = arguments[i];
-      statement.setObject(
-          i + 1, argument instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : argument);
-    }
-  }
-
   private static Alert alert(ResultSet row) throws SQLException {
-    Instant acknowledged = moment(row, "acknowledged_at");
+    Instant acknowledged = Sql.instantOrNull(row, "acknowledged_at");
     return new Alert(
         row.getObject("id", UUID.class),
         row.getString("subject"),
@@ -143,19 +110,14 @@ final class AlertRows {
         row.getString("cluster"),
         row.getString("region"),
         List.of((String[]) row.getArray("tags").getArray()),
-        row.getObject("opened_at", OffsetDateTime.class).toInstant(),
+        Sql.instant(row, "opened_at"),
         acknowledged == null
             ? null
             : new Alert.Acknowledged(
                 row.getString("acknowledged_by"),
                 acknowledged,
                 row.getString("acknowledged_reason")),
-        moment(row, "resolved_at"),
+        Sql.instantOrNull(row, "resolved_at"),
         List.of());
-  }
-
-  static @Nullable Instant moment(ResultSet row, String column) throws SQLException {
-    OffsetDateTime at = row.getObject(column, OffsetDateTime.class);
-    return at == null ? null : at.toInstant();
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.enterprise.context.Dependent;
@@ -90,24 +91,7 @@ final class ChannelRows {
   }
 
   List<Channel> all(Connection connection) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(CHANNELS);
-        ResultSet row = statement.executeQuery()) {
-      List<Channel> channels = new ArrayList<>();
-      while (row.next()) {
-        channels.add(
-            new Channel(
-                row.getObject("id", UUID.class),
-                row.getString("name"),
-                ChannelType.valueOf(row.getString("type")),
-                row.getString("shown"),
-                row.getObject("created_at", OffsetDateTime.class).toInstant(),
-                AlertRows.moment(row, "told_at"),
-                row.getInt("failures"),
-                row.getString("trouble"),
-                AlertRows.moment(row, "next_try_at")));
-      }
-      return channels;
-    }
+      return Sql.list(connection, CHANNELS, row -> new Channel(row.getObject("id", UUID.class), row.getString("name"), ChannelType.valueOf(row.getString("type")), row.getString("shown"), Sql.instant(row, "created_at"), Sql.instantOrNull(row, "told_at"), row.getInt("failures"), row.getString("trouble"), Sql.instantOrNull(row, "next_try_at")));
   }
 
   Optional<Channel> find(Connection connection, String name) throws SQLException {
@@ -120,7 +104,7 @@ final class ChannelRows {
   void save(
       Connection connection, UUID id, String name, ChannelTarget target, String shown, Instant now)
       throws SQLException {
-    AlertRows.change(
+    Sql.update(
         connection,
         SAVE,
         id,
@@ -132,16 +116,12 @@ final class ChannelRows {
   }
 
   ChannelTarget target(Connection connection, UUID channel) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("select sealed_target from alert_channel where id = ?")) {
-      statement.setObject(1, channel);
-      try (ResultSet row = statement.executeQuery()) {
-        if (!row.next()) {
-          throw new SQLException("the channel is gone");
-        }
-        return read(sealer.open(channel, row.getBytes(1)), ChannelTarget.class);
+      String sql = "select sealed_target from alert_channel where id = ?";
+      byte[] sealed = Sql.first(connection, sql, row -> row.getBytes(1), channel);
+      if (sealed == null) {
+      throw new SQLException("the channel is gone");
       }
-    }
+      return read(sealer.open(channel, sealed), ChannelTarget.class);
   }
 
   /** Where a channel leads; empty where its secret cannot be opened, which becomes its trouble. */
@@ -150,7 +130,7 @@ final class ChannelRows {
     try {
       return Optional.of(target(connection, channel.id()));
     } catch (MissingSecretException closed) {
-      AlertRows.change(connection, CLOSED, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
+      Sql.update(connection, CLOSED, unreadable(closed), now.plus(ONE_MINUTE), channel.id());
       return Optional.empty();
     }
   }
@@ -170,13 +150,13 @@ final class ChannelRows {
    * @param trouble who was left out, a sentence; null when nobody was
    */
   void well(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
-    AlertRows.change(connection, WELL, trouble, channel);
+    Sql.update(connection, WELL, trouble, channel);
   }
 
   /** Others are there now, who heard of nothing that lasts. */
   void forgetTold(Connection connection, UUID channel) throws SQLException {
-    AlertRows.change(connection, UNTOLD, channel);
-    AlertRows.change(connection, NO_MORE, channel);
+    Sql.update(connection, UNTOLD, channel);
+    Sql.update(connection, NO_MORE, channel);
   }
 
   private static String unreadable(MissingSecretException closed) {
@@ -187,26 +167,19 @@ final class ChannelRows {
       Connection connection, Channel channel, Notice notice, Alert alert, Instant now, boolean over)
       throws SQLException {
     boolean inHand = notice.occasion() == Notice.Occasion.IN_HAND;
-    AlertRows.change(
+    Sql.update(
         connection, TOLD, notice.id(), now, now, inHand, over, alert.id(), channel.id());
   }
 
   List<Route> routes(Connection connection) throws SQLException {
-    try (PreparedStatement statement =
-            connection.prepareStatement("select content from alert_route order by place");
-        ResultSet row = statement.executeQuery()) {
-      List<Route> routes = new ArrayList<>();
-      while (row.next()) {
-        routes.add(read(row.getString(1), Route.class));
-      }
-      return routes;
-    }
+      String sql = "select content from alert_route order by place";
+      return Sql.list(connection, sql, row -> read(row.getString(1), Route.class));
   }
 
   void route(Connection connection, List<Route> routes) throws SQLException {
-    AlertRows.change(connection, "delete from alert_route");
+    Sql.update(connection, "delete from alert_route");
     for (int place = 0; place < routes.size(); place++) {
-      AlertRows.change(
+      Sql.update(
           connection,
           "insert into alert_route (place, content) values (?, ?::jsonb)",
           place,
@@ -216,32 +189,15 @@ final class ChannelRows {
 
   /** Those that have not ended by that moment. */
   List<Silence> silences(Connection connection, Instant since) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement(
-            """
-            select id, matching, begins_at, ends_at, silenced_by, reason
-              from alert_silence where ends_at > ? order by ends_at, id\
-            """)) {
-      AlertRows.bind(statement, since);
-      try (ResultSet row = statement.executeQuery()) {
-        List<Silence> silences = new ArrayList<>();
-        while (row.next()) {
-          silences.add(
-              new Silence(
-                  row.getObject("id", UUID.class),
-                  read(row.getString("matching"), Scope.class),
-                  row.getObject("begins_at", OffsetDateTime.class).toInstant(),
-                  row.getObject("ends_at", OffsetDateTime.class).toInstant(),
-                  row.getString("silenced_by"),
-                  row.getString("reason")));
-        }
-        return silences;
-      }
-    }
+      return Sql.list(connection,
+      """
+      select id, matching, begins_at, ends_at, silenced_by, reason
+        from alert_silence where ends_at > ? order by ends_at, id\
+      """, row -> new Silence(row.getObject("id", UUID.class), read(row.getString("matching"), Scope.class), Sql.instant(row, "begins_at"), Sql.instant(row, "ends_at"), row.getString("silenced_by"), row.getString("reason")), since);
   }
 
   void silence(Connection connection, Silence silence) throws SQLException {
-    AlertRows.change(
+    Sql.update(
         connection,
         """
         insert into alert_silence (id, matching, begins_at, ends_at, silenced_by, reason)

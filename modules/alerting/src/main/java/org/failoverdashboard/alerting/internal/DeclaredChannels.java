@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toCollection;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -125,9 +126,7 @@ final class DeclaredChannels implements DeclaredBeside {
   @Override
   public void write(Connection connection, Actor by) throws SQLException {
     // A delivery locks its channel before it appends events, and so does this.
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("select from alert_channel order by name for update");
-    }
+    Sql.execute(connection, "select from alert_channel order by name for update");
     Plan plan = plan(connection);
     for (Wanted wanted : plan.channels()) {
       if (wanted.changes()) {

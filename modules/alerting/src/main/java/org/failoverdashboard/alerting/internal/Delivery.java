@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toSet;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -161,7 +162,7 @@ final class Delivery {
       transactions.run(connection -> {
         int held = 0;
         for (UUID channel : underWay) {
-          held += AlertRows.change(connection, HOLD, channel);
+          held += Sql.update(connection, HOLD, channel);
         }
         return held;
       });
@@ -229,7 +230,7 @@ final class Delivery {
   }
 
   private void tell(Channel channel) throws InterruptedException {
-    if (transactions.run(connection -> AlertRows.change(connection, CLAIM, channel.id())) == 0) {
+    if (transactions.run(connection -> Sql.update(connection, CLAIM, channel.id())) == 0) {
       return;
     }
     // Whoever had it before may have told all.
@@ -261,7 +262,7 @@ final class Delivery {
           trouble = leftOut == null ? trouble : leftOut;
         }
         case Receipt.Refused(String why) -> {
-          if (transactions.run(connection -> AlertRows.change(connection, GO_ON, channel.id()))
+          if (transactions.run(connection -> Sql.update(connection, GO_ON, channel.id()))
               == 0) {
             return;
           }
@@ -308,7 +309,7 @@ final class Delivery {
   private boolean record(Connection connection, Channel channel, ChannelTarget told, Notice notice)
       throws SQLException {
     Instant now = time.now();
-    boolean same = AlertRows.change(connection, GO_ON, channel.id()) == 1;
+    boolean same = Sql.update(connection, GO_ON, channel.id()) == 1;
     if (!same
         && rows.readable(connection, channel, now).filter(it -> it.isHeardBySame(told)).isEmpty()) {
       return false;
@@ -351,7 +352,7 @@ final class Delivery {
       @Nullable String trouble,
       @Nullable Instant again) {
     transactions.run(connection ->
-        AlertRows.change(connection, END, toldAt, failures, trouble, again, channel.id()));
+        Sql.update(connection, END, toldAt, failures, trouble, again, channel.id()));
   }
 
   /** How long what failed is left alone: longer each time, and never for long. */

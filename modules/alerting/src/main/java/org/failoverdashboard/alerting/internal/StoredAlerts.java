@@ -2,6 +2,7 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toSet;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -138,7 +139,7 @@ final class StoredAlerts implements Alerts {
 
   private static int take(Connection connection, UUID id, Actor by, Instant at, String why)
       throws SQLException {
-    return AlertRows.change(connection, ACKNOWLEDGE, at, by.name(), why, id, by.name());
+    return Sql.update(connection, ACKNOWLEDGE, at, by.name(), why, id, by.name());
   }
 
   private DomainEvent acknowledged(Alert alert, Actor by, String why) {
@@ -195,9 +196,9 @@ final class StoredAlerts implements Alerts {
             }
           }
           case AlertChange.Retold(Alert alert, String summary) ->
-              AlertRows.change(connection, RETELL, summary, alert.id());
+              Sql.update(connection, RETELL, summary, alert.id());
           case AlertChange.Resolved(Alert alert) -> {
-            if (AlertRows.change(connection, RESOLVE, now, alert.id()) == 1) {
+            if (Sql.update(connection, RESOLVE, now, alert.id()) == 1) {
               told.add(events.of(alert, "alert.resolved", by, "No longer: " + alert.summary()));
             }
           }
@@ -205,7 +206,7 @@ final class StoredAlerts implements Alerts {
       }
       outlast(connection, works, changes, now);
       if (!changes.isEmpty()) {
-        AlertRows.change(connection, FORGET);
+        Sql.update(connection, FORGET);
       }
       if (!told.isEmpty()) {
         history.append(connection, told);

@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.internal;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -161,7 +162,7 @@ final class StoredChannels implements Channels {
   }
 
   String delete(Connection connection, String name, Actor by) throws SQLException {
-    if (AlertRows.change(connection, "delete from alert_channel where name = ?", name) == 0) {
+    if (Sql.update(connection, "delete from alert_channel where name = ?", name) == 0) {
       throw unknown(name);
     }
     history.append(
@@ -383,7 +384,7 @@ final class StoredChannels implements Channels {
     transactions.run(connection -> {
       Instant now = time.now();
       int ended =
-          AlertRows.change(
+          Sql.update(
               connection,
               "update alert_silence set ends_at = ? where id = ? and ends_at > ?",
               now,

@@ -26,9 +26,7 @@ final class Transactions {
    * @throws ControlDatabaseException when the control database does not answer
    */
   <T> T run(Work<T> work) {
-    if (!database.migrated()) {
-      throw new ControlDatabaseException(database.status().reason());
-    }
+    database.requireMigrated();
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
       try {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.failover;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -180,11 +181,8 @@ public final class FailoverBench {
   }
 
   private static String version(LabCluster cluster) {
-    try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SHOW server_version")) {
-      row.next();
-      return row.getString(1);
+    try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres")) {
+return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
     } catch (SQLException e) {
       throw new LauncherException("Cannot ask the primary for its version: " + e.getMessage(), e);
     }

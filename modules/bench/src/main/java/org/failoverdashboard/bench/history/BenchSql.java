@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.history;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,18 +12,12 @@ import org.failoverdashboard.launcher.LauncherException;
 record BenchSql(DataSource control) {
   /** The first column of the first row. */
   long number(String sql) throws SQLException {
-    try (Connection connection = control.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getLong(1);
-    }
+      return Sql.one(control, sql, row -> row.getLong(1));
   }
 
   void execute(String sql) {
-    try (Connection connection = control.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+    try {
+Sql.execute(control, sql);
     } catch (SQLException e) {
       throw new LauncherException("The benchmark's database failed: " + e.getMessage(), e);
     }

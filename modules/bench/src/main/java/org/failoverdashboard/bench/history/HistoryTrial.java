@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.history;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -241,17 +242,8 @@ final class HistoryTrial {
   }
 
   private List<NodeId> charted() throws SQLException {
-    List<NodeId> found = new ArrayList<>();
-    try (Connection connection = control.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet rows =
-            statement.executeQuery(
-                "select node_id from sample_series order by id limit " + HistoryFill.CHARTED)) {
-      while (rows.next()) {
-        found.add(new NodeId(rows.getObject(1, UUID.class)));
-      }
-    }
-    return found;
+      String first = "select node_id from sample_series order by id limit " + HistoryFill.CHARTED;
+      return Sql.list(control, first, row -> new NodeId(row.getObject(1, UUID.class)));
   }
 
   private static NodeId node(int number) {

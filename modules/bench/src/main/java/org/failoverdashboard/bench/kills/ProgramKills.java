@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.kills;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -198,19 +199,10 @@ public final class ProgramKills {
   private record Counted(long stored, long missing, long twice) {}
 
   private static Counted count(DataSource source, Set<UUID> answered) throws SQLException {
-    Set<UUID> left = new HashSet<>(answered);
-    Set<UUID> seen = new HashSet<>();
-    long twice = 0;
-    try (Connection connection = source.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select id from event where type = 'incident.note_added'");
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        UUID id = rows.getObject(1, UUID.class);
-        left.remove(id);
-        twice += seen.add(id) ? 0 : 1;
-      }
-    }
-    return new Counted(seen.size() + twice, left.size(), twice);
+      List<UUID> stored = Sql.list(source, "select id from event where type = 'incident.note_added'", row -> row.getObject(1, UUID.class));
+      Set<UUID> distinct = new HashSet<>(stored);
+      Set<UUID> left = new HashSet<>(answered);
+      left.removeAll(distinct);
+      return new Counted(stored.size(), left.size(), stored.size() - distinct.size());
   }
 }

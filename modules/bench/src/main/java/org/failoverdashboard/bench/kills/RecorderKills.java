@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.kills;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -183,23 +184,13 @@ public final class RecorderKills {
   }
 
   private KillsResult counted() throws SQLException {
-    Set<UUID> left = new HashSet<>(answered);
-    long stored = 0;
-    Set<UUID> seen = new HashSet<>();
-    long twice = 0;
-    try (Connection connection = source().getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select id from event")) {
-      while (rows.next()) {
-        UUID id = rows.getObject(1, UUID.class);
-        left.remove(id);
-        twice += seen.add(id) ? 0 : 1;
-        stored++;
-      }
-    }
-    boolean holds = StandaloneHistory.verify(source(), null).holds();
-    return new KillsResult(
-        seed, programKills, databaseKills, answered.size(), 0, stored, left.size(), twice, holds);
+      List<UUID> stored = Sql.list(source(), "select id from event", row -> row.getObject(1, UUID.class));
+      Set<UUID> distinct = new HashSet<>(stored);
+      Set<UUID> left = new HashSet<>(answered);
+      left.removeAll(distinct);
+      int twice = stored.size() - distinct.size();
+      boolean holds = StandaloneHistory.verify(source(), null).holds();
+      return new KillsResult(seed, programKills, databaseKills, answered.size(), 0, stored.size(), left.size(), twice, holds);
   }
 
   private DataSource source() {

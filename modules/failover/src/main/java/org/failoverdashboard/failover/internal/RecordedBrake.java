@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -73,23 +74,12 @@ final class RecordedBrake implements StormBrakeService {
         ControlSql.transaction(
             database,
             connection -> {
-              record(connection, told.id(), by, why);
+              Sql.update(connection, INSERT, told.id(), by.kind(), by.name(), why);
               events.append(connection, List.of(told));
               return told;
             }));
     brake.release(told);
     return state();
-  }
-
-  private static void record(Connection connection, UUID id, Actor by, String reason)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
-      statement.setObject(1, id);
-      statement.setString(2, by.kind());
-      statement.setString(3, by.name());
-      statement.setString(4, reason);
-      statement.executeUpdate();
-    }
   }
 
   /**
@@ -106,7 +96,7 @@ final class RecordedBrake implements StormBrakeService {
   /** Null before the first. */
   @Nullable UUID newest() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      return ControlSql.first(connection, NEWEST, row -> row.getObject(1, UUID.class));
+      return Sql.first(connection, NEWEST, row -> row.getObject(1, UUID.class));
     }
   }
 

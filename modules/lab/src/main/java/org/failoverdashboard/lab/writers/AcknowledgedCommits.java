@@ -1,5 +1,6 @@
 package org.failoverdashboard.lab.writers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -41,12 +42,8 @@ final class AcknowledgedCommits {
     }
     long least = promised.stream().mapToLong(AcknowledgedCommit::id).min().getAsLong();
     Set<Long> kept = new HashSet<>();
-    try (Connection connection = node.server().connect("app");
-        Statement statement = connection.createStatement();
-        ResultSet ids = statement.executeQuery("SELECT id FROM ticks WHERE id >= " + least)) {
-      while (ids.next()) {
-        kept.add(ids.getLong(1));
-      }
+    try (Connection connection = node.server().connect("app")) {
+Sql.each(connection, "SELECT id FROM ticks WHERE id >= ?", row -> kept.add(row.getLong(1)), least);
     }
     return promised.stream().filter(row -> !kept.contains(row.id())).toList();
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,13 +39,13 @@ final class BackupWriter {
       ChainReport chain =
           StandaloneHistory.verify(
               control,
-              Long.valueOf(text(connection, "select coalesce(max(position), 0) from event")));
+              Sql.one(connection, "select coalesce(max(position), 0) from event", row -> row.getLong(1)));
       Manifest manifest =
           new Manifest(
               Manifest.FORMAT,
               now.toString(),
               catalog.schemaVersion(),
-              text(connection, "show server_version"),
+              Sql.one(connection, "show server_version", row -> row.getString(1)),
               chain.events(),
               chain.ends().toString(),
               chain.holds(),
@@ -65,14 +66,6 @@ final class BackupWriter {
       statement.execute("set transaction isolation level repeatable read");
       statement.execute("set local timezone = 'UTC'; set local datestyle = 'ISO, YMD'");
       statement.execute("set local intervalstyle = 'postgres'; set local extra_float_digits = 1");
-    }
-  }
-
-  private static String text(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getString(1);
     }
   }
 }

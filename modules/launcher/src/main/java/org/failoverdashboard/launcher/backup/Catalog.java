@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -97,18 +98,7 @@ final class Catalog {
         .getFirst();
   }
 
-  private List<String> texts(String sql, String... parameters) throws SQLException {
-    List<String> texts = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setString(i + 1, parameters[i]);
-      }
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          texts.add(rows.getString(1));
-        }
-      }
-    }
-    return texts;
+  private List<String> texts(String sql, Object... parameters) throws SQLException {
+      return Sql.list(connection, sql, row -> row.getString(1), parameters);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
@@ -89,7 +90,7 @@ final class Loader {
   private void fill(Connection connection) throws SQLException, IOException {
     for (Manifest.Table table : manifest.tables().reversed()) {
       if (!table.name().equals(EVENTS)) {
-        execute(connection, "delete from " + ArchiveWriter.quoted(table.name()));
+        Sql.execute(connection, "delete from " + ArchiveWriter.quoted(table.name()));
       }
     }
     for (Manifest.Table table : manifest.tables()) {
@@ -108,8 +109,7 @@ final class Loader {
           LocalDate.parse(day, DateTimeFormatter.BASIC_ISO_DATE)
               .atStartOfDay(ZoneOffset.UTC)
               .toString();
-      execute(
-          connection,
+      Sql.execute(connection,
           "select make_sample_partitions('%s', '%s', '%s')".formatted(table.name(), begin, begin));
     }
   }
@@ -130,8 +130,7 @@ final class Loader {
   /** The next row gets the number after the greatest. */
   private static void numberOn(Connection connection, Manifest.Table table) throws SQLException {
     for (String column : new Catalog(connection).identities(table.name())) {
-      execute(
-          connection,
+      Sql.execute(connection,
           "select setval(pg_get_serial_sequence('%1$s', '%2$s'), greatest(max(%2$s), 1), max(%2$s) is not null) from %1$s"
               .formatted(ArchiveWriter.quoted(table.name()), column));
     }
@@ -144,12 +143,6 @@ final class Loader {
       throw new LauncherException(
           "What was restored is not what was backed up: the history ends at %s, and the backup says %s."
               .formatted(found.ends(), manifest.ends()));
-    }
-  }
-
-  private static void execute(Connection connection, String sql) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
     }
   }
 }

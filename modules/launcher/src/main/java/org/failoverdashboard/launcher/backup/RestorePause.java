@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -133,17 +134,6 @@ final class RestorePause implements Loader.Amendment {
 
   private static List<String> update(Connection connection, String sql, Object... values)
       throws SQLException {
-    List<String> touched = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
-      }
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          touched.add(rows.getString(1));
-        }
-      }
-    }
-    return touched;
+      return Sql.list(connection, sql, row -> row.getString(1), values);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.ledger;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -25,11 +26,6 @@ public final class ControlSql {
   @FunctionalInterface
   public interface Work<T extends @Nullable Object> {
     T in(Connection connection) throws SQLException;
-  }
-
-  @FunctionalInterface
-  public interface Reading<T> {
-    T from(ResultSet row) throws SQLException;
   }
 
   @FunctionalInterface
@@ -74,20 +70,6 @@ public final class ControlSql {
     }
   }
 
-  /** The first row; null when there is none. */
-  public static <T> @Nullable T first(
-      Connection connection, String sql, Reading<T> reading, Object... parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? reading.from(row) : null;
-      }
-    }
-  }
-
   /** What somebody sent, and the key by which it is known when it is sent again. */
   public record Sent(Actor by, @Nullable String key, String digest) {}
 
@@ -105,7 +87,7 @@ public final class ControlSql {
       return null;
     }
     Before before =
-        first(
+        Sql.first(
             connection,
             "select id, request_digest from "
                 + table

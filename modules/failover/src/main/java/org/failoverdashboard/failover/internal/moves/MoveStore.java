@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.moves;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.first;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -393,8 +393,7 @@ public final class MoveStore {
   }
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
-    first(
-        connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text", row -> "held");
+    Sql.call(connection, "select pg_advisory_xact_lock(hashtext('region moves'))::text");
     Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
     UUID before = ControlSql.recorded(connection, TABLE, sent);
     if (before != null) {
@@ -406,14 +405,13 @@ public final class MoveStore {
     }
     boolean back = entry.kind() == Kind.RETURN;
     Array places = connection.createArrayOf("text", regions);
-    update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
+    Sql.update(connection, KEEP, (back ? Kind.EVACUATE : Kind.RETURN).name(), places);
     if (back) {
-      update(connection, REOPEN, places);
+      Sql.update(connection, REOPEN, places);
       Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
-      update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
+      Sql.update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
     }
-    update(
-        connection,
+    Sql.update(connection,
         INSERT,
         entry.id(),
         entry.kind().name(),
@@ -427,12 +425,12 @@ public final class MoveStore {
         entry.key(),
         entry.digest());
     if (!back) {
-      update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
-      update(connection, END_RETURNS);
+      Sql.update(connection, STILL_AWAY, entry.id(), entry.homes().size(), places);
+      Sql.update(connection, END_RETURNS);
     }
     int turn = 0;
     for (Home home : entry.homes()) {
-      update(connection, ADD, entry.id(), ++turn, home.node().value(), home.cluster().value());
+      Sql.update(connection, ADD, entry.id(), ++turn, home.node().value(), home.cluster().value());
     }
     return entry.id();
   }
@@ -448,23 +446,13 @@ public final class MoveStore {
 
   private static void requireOpen(Connection connection, List<String> regions) throws SQLException {
     String closed =
-        first(
+        Sql.first(
             connection,
             CLOSED,
             row -> row.getString(1),
-            (Object) connection.createArrayOf("text", regions.toArray()));
+            connection.createArrayOf("text", regions.toArray()));
     if (closed != null) {
       throw new InventoryConflictException("", closed + ": try that one again, or bring it home.");
-    }
-  }
-
-  private static int update(Connection connection, String sql, @Nullable Object... parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      return statement.executeUpdate();
     }
   }
 
@@ -479,12 +467,12 @@ public final class MoveStore {
     return ControlSql.transaction(
         database,
         connection -> {
-          if (update(connection, END, move.move().id()) == 0) {
+          if (Sql.update(connection, END, move.move().id()) == 0) {
             return false;
           }
           for (Row row : move.rows()) {
             boolean arrived = row.member().state() == State.MOVED;
-            update(connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
+            Sql.update(connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
           }
           if (!told.isEmpty()) {
             events.append(connection, told);
@@ -495,7 +483,7 @@ public final class MoveStore {
 
   /** Has every evacuation that goes on move whoever stands in its regions by now. */
   void listNewcomers() throws SQLException {
-    change(NEWCOMERS);
+    Sql.update(database, NEWCOMERS);
   }
 
   /** Of a return: where a primary goes once it came home is not for this move to say. */
@@ -506,7 +494,7 @@ public final class MoveStore {
             .map(row -> row.home().cluster().value())
             .toArray();
     try (Connection connection = database.getConnection()) {
-      update(connection, CAME_HOME, move.move().id(), connection.createArrayOf("uuid", home));
+      Sql.update(connection, CAME_HOME, move.move().id(), connection.createArrayOf("uuid", home));
     }
   }
 
@@ -516,7 +504,7 @@ public final class MoveStore {
    * @return false when another try was begun before, or its home stands in a closed region
    */
   boolean again(Stored move, Row row) throws SQLException {
-    return change(AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
+    return Sql.update(database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
   }
 
   /** Whether there was such a move to change; if so, that is told too, or nothing is changed. */
@@ -524,7 +512,7 @@ public final class MoveStore {
     return ControlSql.transaction(
         database,
         connection -> {
-          boolean changed = update(connection, sql, parameters) > 0;
+          boolean changed = Sql.update(connection, sql, parameters) > 0;
           if (changed) {
             events.append(connection, List.of(told));
           }
@@ -532,26 +520,10 @@ public final class MoveStore {
         });
   }
 
-  private int change(String sql, Object... parameters) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      return update(connection, sql, parameters);
-    }
-  }
-
   /** The codes of all regions into which nothing is to be promoted. */
   Set<String> closed() throws SQLException {
-    Set<String> closed = new HashSet<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "select distinct unnest(regions) from region_move"
-                    + " where kind = 'EVACUATE' and opened_at is null");
-        ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        closed.add(row.getString(1));
-      }
-    }
-    return closed;
+      String sql = "select distinct unnest(regions) from region_move" + " where kind = 'EVACUATE' and opened_at is null";
+      return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
   }
 
   /**
@@ -563,9 +535,7 @@ public final class MoveStore {
         PreparedStatement statement =
             connection.prepareStatement(
                 MOVES + which, ResultSet.TYPE_SCROLL_INSENSITIVE, ResultSet.CONCUR_READ_ONLY)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
+      Sql.bind(statement, parameters);
       try (ResultSet row = statement.executeQuery()) {
         List<UUID> ids = new ArrayList<>();
         while (row.next()) {
@@ -587,7 +557,7 @@ public final class MoveStore {
     List<Row> rows = all.getOrDefault(id, List.of());
     List<Member> members = rows.stream().map(Row::member).toList();
     boolean held = row.getBoolean("held");
-    Instant endedAt = instant(row, "ended_at");
+    Instant endedAt = Sql.instantOrNull(row, "ended_at");
     RegionMove move =
         new RegionMove(
             id,
@@ -597,7 +567,7 @@ public final class MoveStore {
             texts(row, "regions"),
             row.getString("reason"),
             new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
-            row.getObject("ordered_at", OffsetDateTime.class).toInstant(),
+            Sql.instant(row, "ordered_at"),
             Progress.of(endedAt != null, held, members),
             held,
             kind == Kind.EVACUATE && row.getObject("opened_at") == null,
@@ -608,27 +578,13 @@ public final class MoveStore {
 
   private static Map<UUID, List<Row>> rows(Connection connection, List<UUID> moves)
       throws SQLException {
-    Map<UUID, List<Row>> rows = new HashMap<>();
-    try (PreparedStatement statement = connection.prepareStatement(MEMBERS)) {
-      statement.setArray(1, connection.createArrayOf("uuid", moves.toArray()));
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
-              .add(
-                  new Row(
-                      new Home(
-                          new ClusterId(row.getObject("id", UUID.class)),
-                          new NodeId(row.getObject("home", UUID.class))),
-                      row.getInt("attempt"),
-                      row.getBoolean("at_home"),
-                      row.getBoolean("lately"),
-                      row.getBoolean("hangs"),
-                      row.getBoolean("busy"),
-                      member(row)));
-        }
+      Map<UUID, List<Row>> rows = new HashMap<>();
+      Sql.each(connection, MEMBERS, row -> rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>()).add(row(row)), connection.createArrayOf("uuid", moves.toArray()));
+      return rows;
       }
-    }
-    return rows;
+      
+      private static Row row(ResultSet row) throws SQLException {
+      return new Row(new Home(new ClusterId(row.getObject("id", UUID.class)), new NodeId(row.getObject("home", UUID.class))), row.getInt("attempt"), row.getBoolean("at_home"), row.getBoolean("lately"), row.getBoolean("hangs"), row.getBoolean("busy"), member(row));
   }
 
   private static Member member(ResultSet row) throws SQLException {
@@ -642,8 +598,8 @@ public final class MoveStore {
         row.getObject("operation", UUID.class),
         row.getObject("incident_id", UUID.class),
         List.of((UUID[]) row.getArray("incidents").getArray()),
-        instant(row, "started_at"),
-        instant(row, "ended_at"),
+        Sql.instantOrNull(row, "started_at"),
+        Sql.instantOrNull(row, "ended_at"),
         row.getString("said"),
         row.getBoolean("replaced"));
   }
@@ -665,10 +621,5 @@ public final class MoveStore {
 
   private static List<String> texts(ResultSet row, String column) throws SQLException {
     return List.of((String[]) row.getArray(column).getArray());
-  }
-
-  private static @Nullable Instant instant(ResultSet row, String column) throws SQLException {
-    OffsetDateTime at = row.getObject(column, OffsetDateTime.class);
-    return at == null ? null : at.toInstant();
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.observers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -98,49 +99,18 @@ public final class Presence implements Observers {
   /** Says that this observer runs, and reads who does. */
   void renew() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      try (PreparedStatement say = connection.prepareStatement(SAY)) {
-        say.setLong(1, REMEMBERED.toMillis());
-        say.setString(2, name);
-        say.setObject(3, run);
-        say.setLong(4, REPLACED.toMillis());
-        say.setObject(5, run);
-        say.setString(6, name);
-        say.setString(7, region);
-        say.executeUpdate();
-      }
+      Sql.update(connection, SAY, REMEMBERED.toMillis(), name, run, REPLACED.toMillis(), run, name, region);
       long asked = time.nanoTime();
-      last = new Reading(read(connection), asked);
+      last = new Reading(List.copyOf(Sql.list(connection, READ, this::observer, Lease.NAME)), asked);
     }
   }
 
   /** Nobody has to wait for this observer to be missed. */
   void leave() throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement leave =
-            connection.prepareStatement("delete from observer where run = ?")) {
-      leave.setObject(1, run);
-      leave.executeUpdate();
-    }
+      Sql.update(database, "delete from observer where run = ?", run);
   }
 
-  private List<RunningObserver> read(Connection connection) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(READ)) {
-      statement.setString(1, Lease.NAME);
-      try (ResultSet row = statement.executeQuery()) {
-        List<RunningObserver> observers = new ArrayList<>();
-        while (row.next()) {
-          observers.add(
-              new RunningObserver(
-                  row.getString(2),
-                  row.getObject(1, UUID.class),
-                  run.equals(row.getObject(1, UUID.class)),
-                  row.getObject(3, OffsetDateTime.class).toInstant(),
-                  Duration.ofMillis(row.getLong(4)),
-                  row.getBoolean(5),
-                  row.getString(6)));
-        }
-        return List.copyOf(observers);
-      }
-    }
+  private RunningObserver observer(ResultSet row) throws SQLException {
+      return new RunningObserver(row.getString(2), row.getObject(1, UUID.class), run.equals(row.getObject(1, UUID.class)), Sql.instant(row, "started_at"), Duration.ofMillis(row.getLong(4)), row.getBoolean(5), row.getString(6));
   }
 }

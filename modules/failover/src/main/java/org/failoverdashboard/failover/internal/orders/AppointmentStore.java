@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -193,7 +194,7 @@ public final class AppointmentStore {
         database,
         connection -> {
           UUID cluster = entry.cluster().id().value();
-          ControlSql.first(connection, OperationStore.LOCK, row -> cluster, cluster);
+          Sql.call(connection, OperationStore.LOCK, cluster);
           Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
           UUID before = ControlSql.recorded(connection, TABLE, sent);
           if (before != null) {
@@ -208,7 +209,7 @@ public final class AppointmentStore {
 
   private static void requireNone(Connection connection, Cluster cluster) throws SQLException {
     UUID there =
-        ControlSql.first(
+        Sql.first(
             connection,
             "select id from appointment where cluster_id = ? and ended_at is null",
             row -> row.getObject(1, UUID.class),
@@ -220,20 +221,7 @@ public final class AppointmentStore {
   }
 
   private static void insert(Connection connection, Entry entry) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
-      statement.setObject(1, entry.id());
-      statement.setObject(2, entry.cluster().id().value());
-      statement.setObject(3, entry.target() == null ? null : entry.target().value());
-      statement.setString(4, entry.reason());
-      statement.setString(5, entry.by().kind());
-      statement.setString(6, entry.by().name());
-      statement.setArray(7, connection.createArrayOf("text", entry.responsible().toArray()));
-      statement.setObject(8, entry.beginsAt().atOffset(ZoneOffset.UTC));
-      statement.setObject(9, entry.endsAt().atOffset(ZoneOffset.UTC));
-      statement.setString(10, entry.key());
-      statement.setString(11, entry.digest());
-      statement.executeUpdate();
-    }
+      Sql.update(connection, INSERT, entry.id(), entry.cluster().id().value(), entry.target() == null ? null : entry.target().value(), entry.reason(), entry.by().kind(), entry.by().name(), connection.createArrayOf("text", entry.responsible().toArray()), entry.beginsAt(), entry.endsAt(), entry.key(), entry.digest());
   }
 
   /**
@@ -242,29 +230,21 @@ public final class AppointmentStore {
    * @throws InventoryConflictException when it was called off, or its window is over
    */
   static void keep(Connection connection, UUID id) throws SQLException {
-    if (change(connection, KEEP, id) == 0) {
+    if (Sql.update(connection, KEEP, id) == 0) {
       throw new InventoryConflictException("", "It was called off, or its window is over.");
     }
   }
 
   /** Ends one that was kept before the control database forgot it. */
   void keepAgain(UUID id) throws SQLException {
-    try (Connection connection = database.getConnection()) {
-      change(connection, KEEP_AGAIN, id);
-    }
+      Sql.update(database, KEEP_AGAIN, id);
   }
 
   /** Those whose orders touched nothing, each once, and why. */
   Map<UUID, String> reopen() throws SQLException {
-    Map<UUID, String> reopened = new HashMap<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(REOPEN);
-        ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        reopened.put(row.getObject(1, UUID.class), row.getString(2));
-      }
-    }
-    return reopened;
+      Map<UUID, String> reopened = new HashMap<>();
+      Sql.each(database, REOPEN, row -> reopened.put(row.getObject(1, UUID.class), row.getString(2)));
+      return reopened;
   }
 
   /** Whether it was still to come. */
@@ -283,7 +263,7 @@ public final class AppointmentStore {
         database,
         connection -> {
           boolean calledOff =
-              change(connection, CALL_OFF, why, id, ended == null ? null : ended.name()) == 1;
+              Sql.update(connection, CALL_OFF, why, id, ended == null ? null : ended.name()) == 1;
           if (calledOff) {
             events.append(connection, List.of(told));
           }
@@ -291,33 +271,11 @@ public final class AppointmentStore {
         });
   }
 
-  private static int change(Connection connection, String sql, @Nullable Object... parameters)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      return statement.executeUpdate();
-    }
-  }
-
   /**
    * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN} or {@link #UNDONE}
    */
   List<Stored> read(String which, Object... parameters) throws SQLException {
-    List<Stored> read = new ArrayList<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(SELECT + which)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          read.add(stored(row));
-        }
-      }
-    }
-    return read;
+      return Sql.list(database, SELECT + which, AppointmentStore::stored, parameters);
   }
 
   private static Stored stored(ResultSet row) throws SQLException {
@@ -331,10 +289,10 @@ public final class AppointmentStore {
             row.getString("target_name"),
             row.getString("reason"),
             new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
-            instant(row, "ordered_at"),
-            instant(row, "begins_at"),
-            instant(row, "ends_at"),
-            row.getObject("ended_at") == null ? null : instant(row, "ended_at"),
+            Sql.instant(row, "ordered_at"),
+            Sql.instant(row, "begins_at"),
+            Sql.instant(row, "ends_at"),
+            Sql.instantOrNull(row, "ended_at"),
             row.getString("outcome"),
             row.getObject("operation", UUID.class),
             null);
@@ -344,9 +302,5 @@ public final class AppointmentStore {
         target == null ? null : new NodeId(target),
         Set.of((String[]) row.getArray("responsible").getArray()),
         Window.valueOf(row.getString("its_window")));
-  }
-
-  private static Instant instant(ResultSet row, String column) throws SQLException {
-    return row.getObject(column, OffsetDateTime.class).toInstant();
   }
 }

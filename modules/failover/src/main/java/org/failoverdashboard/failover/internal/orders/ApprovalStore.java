@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -79,7 +80,7 @@ public final class ApprovalStore {
   Optional<Asked> asked(UUID id) throws SQLException {
     try (Connection connection = database.getConnection()) {
       return Optional.ofNullable(
-          ControlSql.first(
+          Sql.first(
               connection,
               RESPONSIBLE,
               row ->
@@ -99,33 +100,21 @@ public final class ApprovalStore {
         database,
         connection -> {
           requireFree(connection, cluster);
-          approve(connection, id, by, reason, risk);
+          long expiry = OperationStore.EXPIRY.toMillis();
+requireOne(Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id));
           events.append(connection, List.of(told));
           return id;
         });
   }
 
   private static void requireFree(Connection connection, ClusterId cluster) throws SQLException {
-    ControlSql.first(connection, OperationStore.LOCK, row -> cluster, cluster.value());
+    Sql.call(connection, OperationStore.LOCK, cluster.value());
     UUID busy =
-        ControlSql.first(
+        Sql.first(
             connection, OperationStore.BUSY, row -> row.getObject(1, UUID.class), cluster.value());
     if (busy != null) {
       throw new InventoryConflictException(
           "", "Operation " + busy + " waits or runs; wait for its end.");
-    }
-  }
-
-  private static void approve(Connection connection, UUID id, String by, String reason, Risk risk)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(APPROVE)) {
-      statement.setString(1, by);
-      statement.setString(2, reason);
-      statement.setObject(3, risk.bytes(), Types.BIGINT);
-      statement.setString(4, risk.sentence());
-      statement.setLong(5, OperationStore.EXPIRY.toMillis());
-      statement.setObject(6, id);
-      requireOne(statement.executeUpdate());
     }
   }
 
@@ -136,21 +125,11 @@ public final class ApprovalStore {
     ControlSql.transaction(
         database,
         connection -> {
-          deny(connection, id, by, reason);
+          String outcome = "denied by " + by + ": " + reason;
+requireOne(Sql.update(connection, DENY, by, reason, outcome, id));
           events.append(connection, List.of(told));
           return id;
         });
-  }
-
-  private static void deny(Connection connection, UUID id, String by, String reason)
-      throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(DENY)) {
-      statement.setString(1, by);
-      statement.setString(2, reason);
-      statement.setString(3, "denied by " + by + ": " + reason);
-      statement.setObject(4, id);
-      requireOne(statement.executeUpdate());
-    }
   }
 
   /**
@@ -162,23 +141,13 @@ public final class ApprovalStore {
     return ControlSql.transaction(
         database,
         connection -> {
-          List<DomainEvent> told = expired(connection).stream().map(telling).toList();
+          List<Expired> expired = Sql.list(connection, EXPIRE, row -> new Expired(row.getObject(1, UUID.class), row.getString(2)));
+List<DomainEvent> told = expired.stream().map(telling).toList();
           if (!told.isEmpty()) {
             events.append(connection, told);
           }
           return told;
         });
-  }
-
-  private static List<Expired> expired(Connection connection) throws SQLException {
-    List<Expired> expired = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(EXPIRE);
-        ResultSet row = statement.executeQuery()) {
-      while (row.next()) {
-        expired.add(new Expired(row.getObject(1, UUID.class), row.getString(2)));
-      }
-    }
-    return expired;
   }
 
   private static void requireOne(int rows) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.orders;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -95,37 +96,13 @@ public final class OperationReader {
   }
 
   private List<Operation> read(String sql, Object... parameters) throws SQLException {
-    List<Operation> read = new ArrayList<>();
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
+      try (Connection connection = database.getConnection()) {
+      return Sql.list(connection, sql, row -> operation(row, steps(connection, row.getObject("id", UUID.class))), parameters);
       }
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          read.add(operation(row, steps(connection, row.getObject("id", UUID.class))));
-        }
-      }
-    }
-    return read;
   }
 
   private static List<Operation.Step> steps(Connection connection, UUID id) throws SQLException {
-    List<Operation.Step> steps = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(STEPS)) {
-      statement.setObject(1, id);
-      try (ResultSet row = statement.executeQuery()) {
-        while (row.next()) {
-          steps.add(
-              new Operation.Step(
-                  row.getString(1),
-                  row.getString(2),
-                  row.getString(3),
-                  row.getObject(4, OffsetDateTime.class).toInstant()));
-        }
-      }
-    }
-    return steps;
+      return Sql.list(connection, STEPS, row -> new Operation.Step(row.getString(1), row.getString(2), row.getString(3), Sql.instant(row, "intended_at")), id);
   }
 
   private static Operation operation(ResultSet row, List<Operation.Step> steps)
@@ -139,9 +116,9 @@ public final class OperationReader {
         List.of((String[]) row.getArray("lifts").getArray()),
         row.getString("reason"),
         new Actor(row.getString("ordered_kind"), row.getString("ordered_by")),
-        row.getObject("ordered_at", OffsetDateTime.class).toInstant(),
-        row.getObject("expires_at", OffsetDateTime.class).toInstant(),
-        instant(row.getObject("ended_at", OffsetDateTime.class)),
+        Sql.instant(row, "ordered_at"),
+        Sql.instant(row, "expires_at"),
+        Sql.instantOrNull(row, "ended_at"),
         row.getString("rule"),
         row.getString("outcome"),
         row.getObject("incident_id", UUID.class),
@@ -152,7 +129,7 @@ public final class OperationReader {
   }
 
   private static Operation.@Nullable Approval approval(ResultSet row) throws SQLException {
-    Instant until = instant(row.getObject("approval_until", OffsetDateTime.class));
+    Instant until = Sql.instantOrNull(row, "approval_until");
     return until == null
         ? null
         : new Operation.Approval(
@@ -160,11 +137,7 @@ public final class OperationReader {
             row.getObject("bytes_at_risk", Long.class),
             String.valueOf(row.getString("loss")),
             row.getString("answered_by"),
-            instant(row.getObject("answered_at", OffsetDateTime.class)),
+            Sql.instantOrNull(row, "answered_at"),
             row.getString("answer_reason"));
-  }
-
-  private static @Nullable Instant instant(@Nullable OffsetDateTime time) {
-    return time == null ? null : time.toInstant();
   }
 }

@@ -1,7 +1,7 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import static org.failoverdashboard.failover.internal.ledger.ControlSql.first;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -154,14 +154,14 @@ public final class OperationStore {
 
   private static UUID record(Connection connection, Entry entry) throws SQLException {
     UUID cluster = entry.cluster().id().value();
-    first(connection, LOCK, row -> cluster, cluster);
+    Sql.call(connection, LOCK, cluster);
     Sent sent = new Sent(entry.by(), entry.key(), entry.digest());
     UUID before = ControlSql.recorded(connection, TABLE, sent);
     if (before != null) {
       return before;
     }
     String waits = entry.kind() == Operation.Kind.ADOPT ? BUSY_FOR_ADOPTION : BUSY;
-    UUID busy = first(connection, waits, row -> row.getObject(1, UUID.class), cluster);
+    UUID busy = Sql.first(connection, waits, row -> row.getObject(1, UUID.class), cluster);
     if (busy != null) {
       throw new InventoryConflictException(
           "",
@@ -177,7 +177,7 @@ public final class OperationStore {
 
   private static void requireNoneWaits(Connection connection, Cluster cluster) throws SQLException {
     UUID waits =
-        first(
+        Sql.first(
             connection,
             "select id from operation where cluster_id = ? and " + ApprovalStore.UNANSWERED,
             row -> row.getObject(1, UUID.class),

@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.readiness;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -121,14 +122,7 @@ public final class Titles {
     ControlSql.transaction(
         database,
         connection -> {
-          try (PreparedStatement statement = connection.prepareStatement(TAKE)) {
-            statement.setObject(1, cluster.value());
-            statement.setInt(2, taken);
-            statement.setString(3, told.actor().kind());
-            statement.setString(4, told.actor().name());
-            statement.setString(5, told.reason());
-            statement.executeUpdate();
-          }
+          Sql.update(connection, TAKE, cluster.value(), taken, told.actor().kind(), told.actor().name(), told.reason());
           events.append(connection, List.of(told));
           return told;
         });

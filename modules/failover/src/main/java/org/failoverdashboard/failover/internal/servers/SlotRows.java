@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -27,25 +28,13 @@ public final class SlotRows implements SlotKeeper.Notes {
 
   @Override
   public Map<NodeId, String> read() throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select node_id, slot_name from node_slot");
-        ResultSet row = statement.executeQuery()) {
       Map<NodeId, String> known = new HashMap<>();
-      while (row.next()) {
-        known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2));
-      }
+      Sql.each(database, "select node_id, slot_name from node_slot", row -> known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
       return known;
-    }
   }
 
   @Override
   public void note(NodeId node, String slot) throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(NOTE)) {
-      statement.setString(1, slot);
-      statement.setObject(2, node.value());
-      statement.executeUpdate();
-    }
+      Sql.update(database, NOTE, slot, node.value());
   }
 }

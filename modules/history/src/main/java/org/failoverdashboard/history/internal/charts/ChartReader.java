@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.charts;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -94,20 +95,13 @@ public final class ChartReader implements Charts {
         IntStream.rangeClosed(1, DAYS)
             .mapToObj(day -> hour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
             .toArray();
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(USUAL)) {
-      statement.setString(1, observer);
-      statement.setArray(2, connection.createArrayOf("timestamptz", hours));
-      Map<NodeId, Usual> usual = new HashMap<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          usual.put(
-              new NodeId(rows.getObject(1, UUID.class)),
+    try (Connection connection = control.getConnection()) {
+Map<NodeId, Usual> usual = new HashMap<>();
+Sql.each(connection, USUAL, row -> usual.put(
+              new NodeId(row.getObject(1, UUID.class)),
               new Usual(
-                  ofMillis(rows.getDouble(2)),
-                  rows.getObject(3) == null ? null : ofMillis(rows.getDouble(3))));
-        }
-      }
+                  ofMillis(row.getDouble(2)),
+                  row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))), observer, connection.createArrayOf("timestamptz", hours));
       return usual;
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
@@ -166,21 +160,7 @@ public final class ChartReader implements Charts {
          where series.node_id = ? and (?::text is null or series.observer = ?)
          order by series.observer = ? desc, series.id desc limit 1\
         """;
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setObject(1, node.value());
-      statement.setString(2, wanted);
-      statement.setString(3, wanted);
-      statement.setString(4, observer);
-      try (ResultSet rows = statement.executeQuery()) {
-        return rows.next()
-            ? Optional.of(
-                new Series(
-                    rows.getInt(1),
-                    rows.getString(2),
-                    levels.orLonger(rows.getInt(3), rows.getInt(4), rows.getInt(5))))
-            : Optional.empty();
-      }
-    }
+    return Optional.ofNullable(Sql.first(connection, sql, row -> new Series(row.getInt(1), row.getString(2), levels.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))), node.value(), wanted, wanted, observer));
   }
 
   private static List<Point> points(

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -49,68 +50,30 @@ final class AnchorReader {
 
   /** Whether this store's version knows of retention at all. */
   boolean exist() throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select to_regclass('event_anchor') is not null");
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return row.getBoolean(1);
-    }
+      return Sql.one(control, "select to_regclass('event_anchor') is not null", row -> row.getBoolean(1));
   }
 
   List<Anchor> all() throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select * from event_anchor order by stream");
-        ResultSet rows = statement.executeQuery()) {
-      return anchors(rows);
-    }
+      return Sql.list(control, "select * from event_anchor order by stream", AnchorReader::anchor);
   }
 
   Optional<Anchor> of(String stream) throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select * from event_anchor where stream = ?")) {
-      statement.setString(1, stream);
-      try (ResultSet rows = statement.executeQuery()) {
-        return anchors(rows).stream().findFirst();
-      }
-    }
+      String sql = "select * from event_anchor where stream = ?";
+      return Sql.list(control, sql, AnchorReader::anchor, stream).stream().findFirst();
   }
 
   /** Those of which something else was told, or nothing, and those that are missing. */
   List<Broken> untold() throws SQLException {
-    List<Broken> broken = new ArrayList<>();
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(UNTOLD);
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        long told = rows.getLong("told_version");
-        broken.add(
-            new Broken(
-                rows.getLong("position"),
-                rows.getString("stream"),
-                rows.getLong("version"),
-                null,
-                "The events of stream %s before this one are gone, and the record of retention says %s."
-                    .formatted(
-                        rows.getString("stream"),
-                        told == 0 ? "nothing of it" : "that they went up to version " + told)));
+      return Sql.list(control, UNTOLD, AnchorReader::broken);
       }
-    }
-    return broken;
+      
+      private static Broken broken(ResultSet row) throws SQLException {
+      long told = row.getLong("told_version");
+      return new Broken(row.getLong("position"), row.getString("stream"), row.getLong("version"), null, "The events of stream %s before this one are gone, and the record of retention says %s.".formatted(row.getString("stream"), told == 0 ? "nothing of it" : "that they went up to version " + told));
   }
 
-  private static List<Anchor> anchors(ResultSet rows) throws SQLException {
-    List<Anchor> anchors = new ArrayList<>();
-    while (rows.next()) {
-      String hash = HexFormat.of().formatHex(rows.getBytes("hash"));
-      anchors.add(
-          new Anchor(
-              rows.getString("stream"),
-              new Link(rows.getLong("version"), hash),
-              rows.getLong("position")));
-    }
-    return anchors;
+  private static Anchor anchor(ResultSet row) throws SQLException {
+      String hash = HexFormat.of().formatHex(row.getBytes("hash"));
+      return new Anchor(row.getString("stream"), new Link(row.getLong("version"), hash), row.getLong("position"));
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -143,27 +144,12 @@ public final class EventReader {
 
   /** The names of all streams, in an order that no server's collation changes. */
   List<String> streams() throws SQLException {
-    List<String> streams = new ArrayList<>();
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(STREAMS);
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        streams.add(rows.getString(1));
-      }
-    }
-    Collections.sort(streams);
-    return streams;
+      return Sql.list(control, STREAMS, row -> row.getString(1)).stream().sorted().toList();
   }
 
   /** The place of the newest event; 0 in an empty store. */
   long newestPosition() throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select coalesce(max(position), 0) from event");
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return row.getLong(1);
-    }
+      return Sql.one(control, "select coalesce(max(position), 0) from event", row -> row.getLong(1));
   }
 
   /** All of an incident, oldest first. */
@@ -204,7 +190,7 @@ public final class EventReader {
             + NEWS
             + " order by position desc limit ?",
         firstId(at.plusMillis(1)),
-        at.atOffset(ZoneOffset.UTC),
+        at,
         limit);
   }
 
@@ -239,14 +225,14 @@ public final class EventReader {
             """,
         stream,
         incident,
-        from.atOffset(ZoneOffset.UTC),
-        to.atOffset(ZoneOffset.UTC),
+        from,
+        to,
         stream,
         first,
-        from.atOffset(ZoneOffset.UTC),
+        from,
         stream,
         last,
-        to.atOffset(ZoneOffset.UTC),
+        to,
         limit);
   }
 
@@ -264,10 +250,10 @@ public final class EventReader {
             """,
         stream,
         texts(types),
-        from.atOffset(ZoneOffset.UTC),
-        to.atOffset(ZoneOffset.UTC),
+        from,
+        to,
         stream,
-        from.atOffset(ZoneOffset.UTC),
+        from,
         limit);
   }
 
@@ -332,19 +318,7 @@ public final class EventReader {
   }
 
   public List<StoredEvent> read(String sql, @Nullable Object... parameters) throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      List<StoredEvent> events = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          events.add(event(rows));
-        }
-      }
-      return events;
-    }
+      return Sql.list(control, sql, EventReader::event, parameters);
   }
 
   public static StoredEvent event(ResultSet row) throws SQLException {
@@ -354,7 +328,7 @@ public final class EventReader {
             row.getString("stream"),
             row.getString("type"),
             row.getInt("schema_version"),
-            row.getObject("at", OffsetDateTime.class).toInstant(),
+            Sql.instant(row, "at"),
             new Actor(row.getString("actor_kind"), row.getString("actor_name")),
             row.getObject("incident", UUID.class),
             row.getObject("cause", UUID.class),

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -67,15 +68,9 @@ public final class StoredSubscriptions implements Subscriptions {
   }
 
   private static OptionalLong hold(Connection connection, String name) throws SQLException {
-    try (PreparedStatement begin = connection.prepareStatement(BEGIN);
-        PreparedStatement hold = connection.prepareStatement(HOLD)) {
-      begin.setString(1, name);
-      begin.executeUpdate();
-      hold.setString(1, name);
-      try (ResultSet row = hold.executeQuery()) {
-        return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
-      }
-    }
+      Sql.update(connection, BEGIN, name);
+      Long position = Sql.first(connection, HOLD, row -> row.getLong(1), name);
+      return position == null ? OptionalLong.empty() : OptionalLong.of(position);
   }
 
   private int deliver(
@@ -94,11 +89,6 @@ public final class StoredSubscriptions implements Subscriptions {
   }
 
   private static void move(Connection connection, String name, long position) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("update subscription set position = ? where name = ?")) {
-      statement.setLong(1, position);
-      statement.setString(2, name);
-      statement.executeUpdate();
-    }
+      Sql.update(connection, "update subscription set position = ? where name = ?", position, name);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.past;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -92,13 +93,8 @@ public final class InventoryReplay {
   }
 
   private static InventoryStates stored(Connection connection) throws SQLException {
-    InventoryStates stored = new InventoryStates();
-    try (PreparedStatement statement = connection.prepareStatement(TABLES);
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        stored.put(rows.getString("stream"), rows.getString("state"));
-      }
-    }
-    return stored;
+      InventoryStates stored = new InventoryStates();
+      Sql.each(connection, TABLES, row -> stored.put(row.getString("stream"), row.getString("state")));
+      return stored;
   }
 }

@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.internal.past;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -64,43 +66,24 @@ public final class PastNumbers {
   /** By observer and node; where there is nothing close enough there is no entry. */
   Map<Series, Numbers> at(Collection<PastCluster> clusters, Instant at, Instant now)
       throws SQLException {
-    UUID[] nodes = nodes(clusters);
-    SampleLevel level = level(at, now);
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql(level))) {
-      statement.setObject(1, SamplePartitions.utc(after(level, at)));
-      statement.setObject(2, SamplePartitions.utc(at));
-      statement.setArray(3, connection.createArrayOf("uuid", nodes));
+      SampleLevel level = level(at, now);
       Map<Series, Numbers> numbers = new HashMap<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          numbers.put(
-              new Series(rows.getString("observer"), rows.getString("node_id")), read(rows));
-        }
+      try (Connection connection = control.getConnection()) {
+      Sql.each(connection, sql(level), row -> numbers.put(new Series(row.getString("observer"), row.getString("node_id")), read(row)), after(level, at), at, connection.createArrayOf("uuid", nodes(clusters)));
       }
       return numbers;
-    }
   }
 
   /** Who took samples of nodes of these clusters between two moments. */
   Set<String> watching(Collection<PastCluster> clusters, Instant from, Instant to, Instant now)
       throws SQLException {
-    SampleLevel level = level(from, now);
-    Instant after = level == SampleLevel.RAW ? from : after(level, from);
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(WATCHING.replace("{level}", level.table()))) {
-      statement.setArray(1, connection.createArrayOf("uuid", nodes(clusters)));
-      statement.setObject(2, SamplePartitions.utc(after));
-      statement.setObject(3, SamplePartitions.utc(to));
-      Set<String> observers = new HashSet<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          observers.add(rows.getString("observer"));
-        }
+      SampleLevel level = level(from, now);
+      Instant after = level == SampleLevel.RAW ? from : after(level, from);
+      String sql = WATCHING.replace("{level}", level.table());
+      try (Connection connection = control.getConnection()) {
+      Array nodes = connection.createArrayOf("uuid", nodes(clusters));
+      return new HashSet<>(Sql.list(connection, sql, row -> row.getString("observer"), nodes, after, to));
       }
-      return observers;
-    }
   }
 
   private static UUID[] nodes(Collection<PastCluster> clusters) {
@@ -139,7 +122,7 @@ public final class PastNumbers {
   private static Numbers read(ResultSet row) throws SQLException {
     Double lagBytes = number(row, "lag_bytes");
     return new Numbers(
-        ViewReader.instant(row, "at"),
+        Sql.instant(row, "at"),
         lagBytes == null ? null : Long.valueOf(Math.round(lagBytes)),
         number(row, "lag_ms"),
         number(row, "latency_ms"));

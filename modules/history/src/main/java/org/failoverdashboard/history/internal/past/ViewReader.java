@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.past;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -73,8 +74,8 @@ public final class ViewReader {
    */
   List<StoredEvent> last(@Nullable String stream, Instant at) throws SQLException {
     return stream == null
-        ? read(sql(SERIES + LAST, "true"), SamplePartitions.utc(at))
-        : read(sql(SERIES + LAST, "stream = ?"), stream, stream, SamplePartitions.utc(at));
+        ? read(sql(SERIES + LAST, "true"), at)
+        : read(sql(SERIES + LAST, "stream = ?"), stream, stream, at);
   }
 
   /** The views of one observer between two moments, oldest first. */
@@ -84,28 +85,16 @@ public final class ViewReader {
         sql(BETWEEN, "true"),
         stream,
         observer,
-        SamplePartitions.utc(from),
-        SamplePartitions.utc(to),
+        from,
+        to,
         limit);
   }
 
   /** How many changes each observer saw between two moments, of all that ever had a view. */
   Map<String, Long> changes(String stream, Instant from, Instant to) throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement(sql(SERIES + CHANGES, "stream = ?"))) {
-      statement.setString(1, stream);
-      statement.setString(2, stream);
-      statement.setObject(3, SamplePartitions.utc(from));
-      statement.setObject(4, SamplePartitions.utc(to));
       Map<String, Long> changes = new HashMap<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          changes.put(rows.getString("actor_name"), rows.getLong("changes"));
-        }
-      }
+      Sql.each(control, sql(SERIES + CHANGES, "stream = ?"), row -> changes.put(row.getString("actor_name"), row.getLong("changes")), stream, stream, from, to);
       return changes;
-    }
   }
 
   /** What the leader decided about a cluster in trouble between two moments, oldest first. */
@@ -116,8 +105,8 @@ public final class ViewReader {
             + "where type = 'cluster.considered' and stream = ? and at >= ? and at <= ?"
             + " order by at, position limit ?",
         stream,
-        SamplePartitions.utc(from),
-        SamplePartitions.utc(to),
+        from,
+        to,
         limit);
   }
 
@@ -133,13 +122,8 @@ public final class ViewReader {
   }
 
   private Instant cut() throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select coalesce(max(cut), 'epoch') from event_keeping");
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return instant(row, "coalesce");
-    }
+      String sql = "select coalesce(max(cut), 'epoch') from event_keeping";
+      return Sql.one(control, sql, row -> Sql.instant(row, "coalesce"));
   }
 
   /** Of events of a type the last at or before the moment, of each stream. */
@@ -149,17 +133,17 @@ public final class ViewReader {
             + "where type = ? and at <= ? and position in"
             + " (select max(position) from event where type = ? and at <= ? group by stream)",
         type,
-        SamplePartitions.utc(at),
+        at,
         type,
-        SamplePartitions.utc(at));
+        at);
   }
 
   /** Events of these types after a moment, newest first. */
   List<StoredEvent> since(List<String> types, Instant at) throws SQLException {
     return read(
-        EventReader.SELECT + "where type = any (?) and at > ? order by position desc",
+        EventReader.SELECT + "where type = any (?::text[]) and at > ? order by position desc",
         types.toArray(String[]::new),
-        SamplePartitions.utc(at));
+        at);
   }
 
   private static String sql(String template, String ours) {
@@ -170,26 +154,6 @@ public final class ViewReader {
   }
 
   private List<StoredEvent> read(String sql, Object... parameters) throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        if (parameters[i] instanceof String[] texts) {
-          statement.setArray(i + 1, connection.createArrayOf("text", texts));
-        } else {
-          statement.setObject(i + 1, parameters[i]);
-        }
-      }
-      List<StoredEvent> events = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          events.add(EventReader.event(rows));
-        }
-      }
-      return events;
-    }
-  }
-
-  static Instant instant(ResultSet row, String column) throws SQLException {
-    return row.getObject(column, OffsetDateTime.class).toInstant();
+      return Sql.list(control, sql, EventReader::event, parameters);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -81,8 +82,9 @@ public final class RollUp {
       try {
         Optional<Instant> due = claim(connection, level);
         if (due.isPresent()) {
-          SamplePartitions.make(connection, level, due.get(), due.get());
-          sum(connection, level, due.get());
+          Instant at = due.get();
+SamplePartitions.make(connection, level, at, at);
+Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
         }
         connection.commit();
         return due.isPresent();
@@ -104,25 +106,9 @@ public final class RollUp {
         returning at\
         """
             .formatted(GRACE);
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setString(1, level == SampleLevel.HOUR ? "hour" : "minute");
-      statement.setString(2, level.width().toSeconds() + " seconds");
-      try (ResultSet rows = statement.executeQuery()) {
-        return rows.next()
-            ? Optional.of(rows.getObject(1, OffsetDateTime.class).toInstant())
-            : Optional.empty();
-      }
-    }
-  }
-
-  private static void sum(Connection connection, SampleLevel level, Instant at)
-      throws SQLException {
-    try (PreparedStatement insert = connection.prepareStatement(SUM.formatted(level.table()))) {
-      insert.setObject(1, SamplePartitions.utc(at));
-      insert.setObject(2, SamplePartitions.utc(at));
-      insert.setObject(3, SamplePartitions.utc(at.plus(level.width())));
-      insert.execute();
-    }
+    String name = level == SampleLevel.HOUR ? "hour" : "minute";
+String width = level.width().toSeconds() + " seconds";
+return Optional.ofNullable(Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
   }
 
   private static String each(String sqlOfMetric) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -37,30 +38,13 @@ public final class SamplePartitions {
 
   public static void make(Connection connection, SampleLevel level, Instant from, Instant to)
       throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("select make_sample_partitions(?, ?, ?)")) {
-      statement.setString(1, level.table());
-      statement.setObject(2, utc(from));
-      statement.setObject(3, utc(to));
-      statement.execute();
-    }
+      Sql.call(connection, "select make_sample_partitions(?, ?, ?)", level.table(), from, to);
   }
 
   /** Drops those whose every row lies before the moment; their names. */
   List<String> drop(SampleLevel level, Instant before) throws SQLException {
-    List<String> dropped = new ArrayList<>();
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select * from drop_sample_partitions(?, ?)")) {
-      statement.setString(1, level.table());
-      statement.setObject(2, utc(before));
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          dropped.add(rows.getString(1));
-        }
-      }
-    }
-    return dropped;
+      String sql = "select * from drop_sample_partitions(?, ?)";
+      return Sql.list(control, sql, row -> row.getString(1), level.table(), before);
   }
 
   /** A statement that makes what these samples need. */

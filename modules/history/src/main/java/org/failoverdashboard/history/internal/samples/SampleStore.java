@@ -1,5 +1,7 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
+import java.sql.Array;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -117,24 +119,9 @@ public final class SampleStore {
     if (unknown.length == 0) {
       return;
     }
-    try (PreparedStatement insert =
-            connection.prepareStatement(
-                "insert into sample_series (node_id, observer)"
-                    + " select node, ? from unnest(?) node on conflict do nothing");
-        PreparedStatement select =
-            connection.prepareStatement(
-                "select node_id, id from sample_series where observer = ? and node_id = any (?)")) {
-      insert.setString(1, observer);
-      insert.setArray(2, connection.createArrayOf("uuid", unknown));
-      insert.execute();
-      select.setString(1, observer);
-      select.setArray(2, connection.createArrayOf("uuid", unknown));
-      try (ResultSet rows = select.executeQuery()) {
-        while (rows.next()) {
-          series.put(new NodeId(rows.getObject(1, UUID.class)), rows.getInt(2));
-        }
-      }
-    }
+    Array nodes = connection.createArrayOf("uuid", unknown);
+Sql.call(connection, "insert into sample_series (node_id, observer)" + " select node, ? from unnest(?) node on conflict do nothing", observer, nodes);
+Sql.each(connection, "select node_id, id from sample_series where observer = ? and node_id = any (?)", row -> series.put(new NodeId(row.getObject(1, UUID.class)), row.getInt(2)), observer, nodes);
   }
 
   private static void markDue(Connection connection, List<Sample> samples) throws SQLException {
@@ -142,11 +129,8 @@ public final class SampleStore {
     samples.forEach(sample -> minutes.add(sample.at().truncatedTo(ChronoUnit.MINUTES)));
     Object[] marks =
         minutes.stream().map(minute -> OffsetDateTime.ofInstant(minute, ZoneOffset.UTC)).toArray();
-    try (PreparedStatement statement = connection.prepareStatement(DUE)) {
-      statement.setArray(1, connection.createArrayOf("timestamptz", marks));
-      statement.setArray(2, connection.createArrayOf("timestamptz", marks));
-      statement.execute();
-    }
+    Array due = connection.createArrayOf("timestamptz", marks);
+Sql.call(connection, DUE, due, due);
   }
 
   private static void rollBack(Connection connection, Exception because) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -85,14 +86,8 @@ public final class SampleUpkeep {
 
   /** Those that somebody still has to end, also where memory reaches not so far back. */
   private Stream<Instant> toldOpen() throws SQLException {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement =
-            connection.prepareStatement("select min(told_at) from open_incident");
-        ResultSet row = statement.executeQuery()) {
-      row.next();
-      return Stream.ofNullable(row.getObject(1, OffsetDateTime.class))
-          .map(OffsetDateTime::toInstant);
-    }
+      String sql = "select min(told_at) from open_incident";
+      return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
   }
 
   private static Duration ahead(SampleLevel level) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.internal.simulation;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -107,19 +108,7 @@ final class SimulationStore {
   }
 
   private List<Simulation> ask(String sql, Object... parameters) throws SQLException {
-    try (Connection connection = database.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      for (int i = 0; i < parameters.length; i++) {
-        statement.setObject(i + 1, parameters[i]);
-      }
-      List<Simulation> all = new ArrayList<>();
-      try (ResultSet rows = statement.executeQuery()) {
-        while (rows.next()) {
-          all.add(read(rows));
-        }
-      }
-      return all;
-    }
+      return Sql.list(database, sql, SimulationStore::read, parameters);
   }
 
   private static Simulation read(ResultSet row) throws SQLException {
@@ -130,8 +119,8 @@ final class SimulationStore {
         SimulationTarget.of(target)
             .orElseThrow(() -> new SQLException("no target of a simulation: " + target)),
         Duration.ofMillis(row.getLong("lag_ms")),
-        row.getObject("started_at", OffsetDateTime.class).toInstant(),
-        row.getObject("ends_at", OffsetDateTime.class).toInstant(),
+        Sql.instant(row, "started_at"),
+        Sql.instant(row, "ends_at"),
         new Actor(row.getString("by_kind"), row.getString("by_name")),
         row.getString("reason"),
         places(row.getString("places")));

@@ -2,6 +2,7 @@ package org.failoverdashboard.regions.internal.servers;
 
 import static java.util.Objects.requireNonNullElse;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
@@ -217,13 +218,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
   }
 
   private static int streaming(Connection server, String[] names) throws SQLException {
-    try (PreparedStatement question = server.prepareStatement(STREAMING)) {
-      question.setArray(1, server.createArrayOf("text", names));
-      try (ResultSet row = question.executeQuery()) {
-        row.next();
-        return row.getInt(1);
-      }
-    }
+      return Sql.one(server, STREAMING, row -> row.getInt(1), server.createArrayOf("text", names));
   }
 
   /** Looks once more before: it may have become an old primary, which is fenced by that setting. */

@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.internal.servers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -37,45 +38,28 @@ record ReplacedSettings(DataSource control) {
   record Before(long maxLossBytes, Map<String, Map<String, @Nullable String>> servers) {}
 
   private interface Work<T> {
-    T on(PreparedStatement statement) throws SQLException;
+    T on(Connection connection) throws SQLException;
   }
 
   void keep(ClusterId cluster, Before before) {
-    run(
-        KEEP,
-        cluster,
-        statement -> {
-          statement.setLong(2, before.maxLossBytes());
-          statement.setString(3, written(before.servers()));
-          return statement.executeUpdate();
-        });
+      String servers = written(before.servers());
+      run(connection -> Sql.update(connection, KEEP, cluster.value(), before.maxLossBytes(), servers));
   }
 
   Optional<Before> of(ClusterId cluster) {
-    return run(
-        "select max_loss_bytes, servers from replaced_settings where cluster_id = ?",
-        cluster,
-        statement -> {
-          try (ResultSet row = statement.executeQuery()) {
-            return row.next()
-                ? Optional.of(new Before(row.getLong(1), read(row.getString(2))))
-                : Optional.empty();
-          }
-        });
+      String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
+      Sql.Reading<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
+      return run(connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
   }
 
   void forget(ClusterId cluster) {
-    run(
-        "delete from replaced_settings where cluster_id = ?",
-        cluster,
-        PreparedStatement::executeUpdate);
+      String sql = "delete from replaced_settings where cluster_id = ?";
+      run(connection -> Sql.update(connection, sql, cluster.value()));
   }
 
-  private <T> T run(String sql, ClusterId cluster, Work<T> work) {
-    try (Connection connection = control.getConnection();
-        PreparedStatement statement = connection.prepareStatement(sql)) {
-      statement.setObject(1, cluster.value());
-      return work.on(statement);
+  private <T> T run(Work<T> work) {
+try (Connection connection = control.getConnection()) {
+return work.on(connection);
     } catch (SQLException failure) {
       throw new ControlDatabaseException(
           "The control database did not answer: " + Causes.rootMessage(failure), failure);

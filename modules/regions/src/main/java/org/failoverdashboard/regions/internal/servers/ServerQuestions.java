@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.internal.servers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -58,14 +59,7 @@ final class ServerQuestions {
   }
 
   private static List<Standby> standbys(Connection connection) throws SQLException {
-    List<Standby> standbys = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(STANDBYS)) {
-      while (rows.next()) {
-        standbys.add(new Standby(rows.getString(1), rows.getString(2)));
-      }
-    }
-    return standbys;
+      return Sql.list(connection, STANDBYS, row -> new Standby(row.getString(1), row.getString(2)));
   }
 
   private static @Nullable HostPort sender(@Nullable String host, int port) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.internal.servers;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -94,11 +95,6 @@ final class SystemSettings {
 
   private static @Nullable String first(Connection server, String question, String name)
       throws SQLException {
-    try (PreparedStatement statement = server.prepareStatement(question)) {
-      statement.setString(1, name);
-      try (ResultSet row = statement.executeQuery()) {
-        return row.next() ? row.getString(1) : null;
-      }
-    }
+      return Sql.first(server, question, row -> row.getString(1), name);
   }
 }
