@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.security;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.nio.charset.StandardCharsets;
@@ -217,12 +218,6 @@ final class Attempts {
   }
 
   private static String digest(String name) {
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-      return HexFormat.of().formatHex(hash, 0, 16);
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("This Java has no SHA-256.", missing);
-    }
+      return HexFormat.of().formatHex(Sha256.of(name), 0, 16);
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.access.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
@@ -37,11 +38,6 @@ public sealed interface Renewal {
    * needed.
    */
   static String digest(String refreshToken) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(refreshToken.getBytes(UTF_8));
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(hash);
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("This Java has no SHA-256.", missing);
-    }
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(refreshToken));
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.access.domain;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -38,13 +39,8 @@ final class BreachedPasswords {
 
   /** What is kept of a password: never negative, so that order is that of the bytes. */
   static long fingerprint(String password) {
-    try {
-      byte[] lower = password.toLowerCase(Locale.ROOT).getBytes(UTF_8);
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(lower);
+      byte[] hash = Sha256.of(password.toLowerCase(Locale.ROOT));
       return ByteBuffer.wrap(hash).getLong() >>> UNUSED_BITS;
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("This Java has no SHA-256.", missing);
-    }
   }
 
   private static long[] read() {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.access.domain;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -40,11 +41,7 @@ public record KeySecret(String text) {
   }
 
   public byte[] hash() {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (NoSuchAlgorithmException missing) {
-      throw new IllegalStateException("This Java has no SHA-256.", missing);
-    }
+      return Sha256.of(text);
   }
 
   /** Without the secret. */

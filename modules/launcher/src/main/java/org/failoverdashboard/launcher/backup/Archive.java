@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class Archive implements AutoCloseable {
    */
   void verify() {
     for (Manifest.Table table : manifest.tables()) {
-      try (DigestInputStream in = new DigestInputStream(rows(table), ArchiveWriter.sha256())) {
+      try (DigestInputStream in = new DigestInputStream(rows(table), Sha256.digest())) {
         in.transferTo(OutputStream.nullOutputStream());
         String found = HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
         if (!found.equals(table.sha256())) {

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
@@ -56,7 +57,7 @@ final class ArchiveWriter implements AutoCloseable {
       Connection connection, String table, List<String> columns, List<String> partitions)
       throws IOException, SQLException {
     zip.putNextEntry(new ZipEntry(TABLES + table));
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.digest();
     String sql = "copy (select " + quoted(columns) + " from " + quoted(table) + ") to stdout";
     long rows =
         connection
@@ -83,14 +84,6 @@ final class ArchiveWriter implements AutoCloseable {
   public void close() throws IOException {
     channel.close();
     Files.deleteIfExists(part);
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256", e);
-    }
   }
 
   static String quoted(List<String> names) {

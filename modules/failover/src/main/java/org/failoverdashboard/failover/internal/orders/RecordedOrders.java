@@ -2,6 +2,7 @@ package org.failoverdashboard.failover.internal.orders;
 
 import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -254,11 +255,6 @@ public final class RecordedOrders implements OrderService {
             String.valueOf(request.target()),
             request.lifts().stream().sorted().toList().toString(),
             String.valueOf(request.reason()));
-    try {
-      byte[] bytes = parts.toString().getBytes(StandardCharsets.UTF_8);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.of(parts.toString()));
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.domain.events;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ public final class HashChain {
   }
 
   private static String hash(Link before, EventContent content) {
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.digest();
     digest.update(HexFormat.of().parseHex(before.hash()));
     digest.update(canonical(before.version() + 1, content).getBytes(StandardCharsets.UTF_8));
     return HexFormat.of().formatHex(digest.digest());
@@ -112,13 +113,5 @@ public final class HashChain {
             .add(content.reason())
             .add(PayloadJson.canonicalTree(content.payload()));
     return PayloadJson.canonical(fields);
-  }
-
-  public static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has SHA-256", e);
-    }
   }
 }

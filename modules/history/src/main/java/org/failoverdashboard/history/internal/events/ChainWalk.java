@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.SQLException;
@@ -143,7 +144,7 @@ public final class ChainWalk {
    * event.
    */
   private static final class EndsDigest {
-    private final MessageDigest digest = HashChain.sha256();
+    private final MessageDigest digest = Sha256.digest();
     private int streams;
 
     /** Takes in the end of the next stream; the order of the streams matters. */
