@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.access;
 
+import org.failoverdashboard.web.rest.PathIds;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.BeanParam;
@@ -93,10 +94,6 @@ public class KeysResource {
   }
 
   private static UUID uuid(String id) {
-    try {
-      return UUID.fromString(id);
-    } catch (IllegalArgumentException noId) {
-      throw new InvalidInputException("id", "must be a key's id, a UUID, was " + id);
-    }
+      return PathIds.uuid("id", "a key's", id);
   }
 }

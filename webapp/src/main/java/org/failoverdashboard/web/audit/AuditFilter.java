@@ -44,9 +44,7 @@ public record AuditFilter(
       wrong.add(new Violation("from", "must be before `to`; the range holds nothing"));
     }
     List<String> words = words(wrong);
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     AuditQuery all = new AuditQuery(by, about, begin, end, words);
     return audited.everything() ? all : all.of(audited.clusters());
   }

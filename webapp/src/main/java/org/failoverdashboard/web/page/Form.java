@@ -112,9 +112,7 @@ public class Form {
         filled.entrySet().stream()
             .flatMap(field -> unreadable(type, field.getKey(), field.getValue()).stream())
             .toList();
-    if (!unreadable.isEmpty()) {
-      throw new InvalidInputException(unreadable);
-    }
+    InvalidInputException.throwIfAny(unreadable);
     return FIELDS.convertValue(filled, type);
   }
 

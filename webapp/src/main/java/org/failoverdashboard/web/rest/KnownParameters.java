@@ -39,9 +39,7 @@ public class KnownParameters implements ContainerRequestFilter {
     Map<String, Class<?>> known =
         KNOWN.computeIfAbsent(resource.getResourceMethod(), KnownParameters::of);
     List<Violation> violations = wrong(known, context.getUriInfo().getQueryParameters());
-    if (!violations.isEmpty()) {
-      throw new InvalidInputException(violations);
-    }
+    InvalidInputException.throwIfAny(violations);
   }
 
   static List<Violation> wrong(Map<String, Class<?>> known, Map<String, List<String>> query) {

@@ -31,16 +31,19 @@ public class PageQuery {
    * @throws InvalidInputException when it is no number or out of range
    */
   int limit() {
-    try {
-      int number = Integer.parseInt(limit);
-      if (number >= 1 && number <= MAX_LIMIT) {
-        return number;
+      return wholeNumber("limit", limit, MAX_LIMIT);
       }
-    } catch (NumberFormatException e) {
+      
+      static int wholeNumber(String field, String text, int most) {
+      try {
+      int number = Integer.parseInt(text);
+      if (number >= 1 && number <= most) {
+      return number;
+      }
+      } catch (NumberFormatException e) {
       // Answered below as any other number that is none of those allowed.
-    }
-    throw new InvalidInputException(
-        "limit", "must be a whole number from 1 to " + MAX_LIMIT + ", was " + limit);
+      }
+      throw new InvalidInputException(field, "must be a whole number from 1 to " + most + ", was " + text);
   }
 
   /**

@@ -61,15 +61,6 @@ public class RangeQuery {
   }
 
   private int points() {
-    try {
-      int number = Integer.parseInt(points);
-      if (number >= 1 && number <= Charts.MAX_POINTS) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Answered below as any other number that is none of those allowed.
-    }
-    throw new InvalidInputException(
-        "points", "must be a whole number from 1 to " + Charts.MAX_POINTS + ", was " + points);
+      return PageQuery.wholeNumber("points", points, Charts.MAX_POINTS);
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.web.simulate;
 
+import org.failoverdashboard.web.rest.PathIds;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -91,15 +92,7 @@ public class SimulationsResource {
   @Operation(summary = "Stop one simulation before its time")
   @APIResponse(responseCode = "204", description = "Stopped")
   public void stop(@PathParam("id") String id) {
-    simulations.stop(uuid(id), person());
-  }
-
-  private static UUID uuid(String id) {
-    try {
-      return UUID.fromString(id);
-    } catch (IllegalArgumentException noId) {
-      throw new InvalidInputException("id", "must be a simulation's id, a UUID, was " + id);
-    }
+    simulations.stop(PathIds.uuid("id", "a simulation's", id), person());
   }
 
   private Actor person() {

@@ -146,9 +146,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
     if (clusters.isEmpty()) {
       wrong.add(new Violation("", "There is no server below the headers."));
     }
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     return new ServerTable(
         new InventoryForm(
             regions.isEmpty() ? null : List.copyOf(regions.values()),
@@ -197,9 +195,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
             })
             .map(Gap::violation)
             .toList();
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     return new InventoryForm(
         inventory.regions() == null
             ? null
@@ -309,9 +305,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
         wrong.add(new Violation(header, line + "heads a second column of the same meaning"));
       }
     }
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     return columns;
   }
 

@@ -53,9 +53,7 @@ public record KeyCheck(String name, List<Grant> grants, @Nullable Duration life)
     if (screen) {
       violations.addAll(wrongForAScreen(form, grants));
     }
-    if (!violations.isEmpty()) {
-      throw new InvalidInputException(violations);
-    }
+    InvalidInputException.throwIfAny(violations);
     return screen
         ? new KeyCheck(name, grants.isEmpty() ? SEES_ALL : grants, null)
         : new KeyCheck(name, grants, Duration.ofDays(days));

@@ -97,8 +97,6 @@ public final class PersonCheck {
   }
 
   private void end() {
-    if (!violations.isEmpty()) {
-      throw new InvalidInputException(violations);
-    }
+    InvalidInputException.throwIfAny(violations);
   }
 }

@@ -56,7 +56,7 @@ public final class ScopeCheck {
       }
       read.add(route);
     }
-    refuse(wrong);
+    InvalidInputException.throwIfAny(wrong);
     return read;
   }
 
@@ -101,7 +101,7 @@ public final class ScopeCheck {
    * @throws InvalidInputException with all that is wrong
    */
   public static Scope silenced(@Nullable Scope scope) {
-    refuse(scope("matching.", scope));
+    InvalidInputException.throwIfAny(scope("matching.", scope));
     return scope == null ? Scope.ALL : scope;
   }
 
@@ -144,11 +144,5 @@ public final class ScopeCheck {
     return given.stream()
         .filter(value -> !known.contains(value))
         .map(value -> new Violation(field, value + " " + reason));
-  }
-
-  private static void refuse(List<Violation> wrong) {
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
   }
 }

@@ -120,7 +120,7 @@ final class DeclaredChannels implements DeclaredBeside {
           .map(reason -> new Violation(field, reason))
           .ifPresent(forbidden::add);
     }
-    refuse(forbidden);
+    InvalidInputException.throwIfAny(forbidden);
   }
 
   @Override
@@ -175,7 +175,7 @@ final class DeclaredChannels implements DeclaredBeside {
     } catch (InvalidInputException refused) {
       wrong.addAll(below(PLACE + "routes", refused));
     }
-    refuse(wrong);
+    InvalidInputException.throwIfAny(wrong);
     return new Plan(wanted, deleted, before, routes);
   }
 
@@ -198,11 +198,5 @@ final class DeclaredChannels implements DeclaredBeside {
     return refused.violations().stream()
         .map(violation -> new Violation(place + violation.field(), violation.reason()))
         .toList();
-  }
-
-  private static void refuse(List<Violation> wrong) {
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
   }
 }

@@ -73,9 +73,7 @@ final class TargetCheck {
   static ChannelTarget read(ChannelForm form) {
     TargetCheck check = new TargetCheck(form);
     ChannelTarget target = check.target();
-    if (!check.wrong.isEmpty()) {
-      throw new InvalidInputException(check.wrong);
-    }
+    InvalidInputException.throwIfAny(check.wrong);
     return target;
   }
 

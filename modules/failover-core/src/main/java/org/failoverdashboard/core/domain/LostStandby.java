@@ -61,17 +61,13 @@ public record LostStandby(
 
   private static List<LostStandby> standbys(ClusterObservations seen) {
     NodeObservations primary = seen.primary().orElse(null);
-    if (primary == null || seen.cluster().paused() || !takesWrites(primary)) {
+    if (primary == null || seen.cluster().paused() || !primary.takesWrites()) {
       return List.of();
     }
     return seen.others().stream()
         .filter(node -> !node.node().maintenance() && node.current().isPresent())
         .map(node -> new LostStandby(seen, node, primary))
         .toList();
-  }
-
-  private static boolean takesWrites(NodeObservations node) {
-    return node.current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
   /** A cascade goes on to the new timeline together with its feeder. */

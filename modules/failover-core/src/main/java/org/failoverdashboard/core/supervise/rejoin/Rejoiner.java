@@ -204,7 +204,7 @@ public final class Rejoiner {
       }
       return;
     }
-    boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && takesWrites(primary);
+    boolean mayBeTouched = mayBeTouched(cluster.cluster(), old) && primary.takesWrites();
     boolean onlyCopy = leftover.failover() == null;
     boolean settled = onlyCopy ? isTold(old, primary) : isComingBack(old, primary);
     if (mayBeTouched && !settled && due(old.node(), primary.node())) {
@@ -430,11 +430,7 @@ public final class Rejoiner {
 
   private boolean mayBeTouched(Cluster cluster, NodeObservations old) {
     boolean handsOff = cluster.paused() || preflight.lately(cluster.id()).watchedOnly();
-    return !handsOff && !old.node().maintenance() && !takesWrites(old);
-  }
-
-  private static boolean takesWrites(NodeObservations node) {
-    return node.current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
+    return !handsOff && !old.node().maintenance() && !old.takesWrites();
   }
 
   private static boolean hasSynchronousStandby(NodeObservations primary) {

@@ -44,9 +44,7 @@ public final class OrderCheck {
     Reasons.wrong(request.reason()).ifPresent(wrong::add);
     Optional<Node> target = target(request, cluster, wrong);
     lifts(request, wrong);
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     return new Checked(target, Reasons.stripped(request.reason()));
   }
 

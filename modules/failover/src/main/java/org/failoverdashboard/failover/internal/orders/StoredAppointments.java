@@ -202,9 +202,7 @@ public final class StoredAppointments implements Appointments {
               "must be from %d to %d"
                   .formatted(SHORTEST_WINDOW.toMinutes(), LONGEST_WINDOW.toMinutes())));
     }
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
   }
 
   @Override

@@ -58,9 +58,7 @@ public final class NoteEvents {
     if (!due.isEmpty() && day(due) == null) {
       wrong.add(new Violation("due", "must be a day such as 2026-12-24, was " + due));
     }
-    if (!wrong.isEmpty()) {
-      throw new InvalidInputException(wrong);
-    }
+    InvalidInputException.throwIfAny(wrong);
     Map<String, Object> payload = new HashMap<>();
     putUnlessEmpty(payload, "owner", owner);
     putUnlessEmpty(payload, "due", due);

@@ -29,6 +29,13 @@ public class InvalidInputException extends RuntimeException {
     this(List.of(new Violation(field, reason)));
   }
 
+  /** Refuses the input unless nothing is wrong with it. */
+  public static void throwIfAny(List<Violation> violations) {
+    if (!violations.isEmpty()) {
+      throw new InvalidInputException(violations);
+    }
+  }
+
   public List<Violation> violations() {
     return violations;
   }

@@ -66,9 +66,7 @@ public class ServerCheck {
             .toList();
     List<Violation> violations = new ArrayList<>();
     answers.forEach(answer -> answer.join().ifPresent(violations::add));
-    if (!violations.isEmpty()) {
-      throw new InvalidInputException(violations);
-    }
+    InvalidInputException.throwIfAny(violations);
   }
 
   private Optional<Violation> forbidden(Draft.Place place) {
