@@ -1,5 +1,6 @@
 package org.failoverdashboard.embedded;
 
+import org.postgresql.ds.PGSimpleDataSource;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -212,6 +213,15 @@ Sql.execute(connection, "alter system set ssl = on", "select pg_reload_conf()");
     properties.setProperty("sslmode", "disable");
     properties.setProperty("gssEncMode", "disable");
     return DriverManager.getConnection(jdbcUrl(database), properties);
+  }
+
+  /** Gives connections of the superuser to the database {@code postgres}. */
+  public PGSimpleDataSource dataSource() {
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(jdbcUrl("postgres"));
+    source.setUser(settings.superuser());
+    source.setPassword(settings.password());
+    return source;
   }
 
   public String jdbcUrl(String database) {

@@ -31,6 +31,12 @@ public record ProgramSettings(
     environment = Map.copyOf(environment);
   }
 
+  /** On ports that nobody has, and with no data kept from before. */
+  public static ProgramSettings onFreePorts(Path repository, Path directory, Map<String, String> environment, boolean quickStart) {
+    PortAllocator ports = PortAllocator.shared();
+    return new ProgramSettings(repository, directory, ports.next(), ports.next(), environment, false, quickStart);
+  }
+
   boolean hasOwnDatabase() {
     return given("FAILOVER_DB_HOST").isEmpty();
   }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.launcher;
 
+import java.util.function.BooleanSupplier;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,6 +58,18 @@ public record Environment(
       Thread.currentThread().interrupt();
       throw new LauncherException("Interrupted while measuring", e);
     }
+  }
+
+  /** Whether it comes about within that time; asked again and again, with a pause between. */
+  public boolean await(Duration atMost, Duration pause, BooleanSupplier happened) {
+    long limit = time.nanoTime() + atMost.toNanos();
+    while (!happened.getAsBoolean()) {
+      if (time.nanoTime() - limit > 0) {
+        return false;
+      }
+      pause(pause);
+    }
+    return true;
   }
 
   int httpPort() {

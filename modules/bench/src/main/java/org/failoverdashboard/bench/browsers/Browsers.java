@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.browsers;
 
+import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -92,13 +93,10 @@ public final class Browsers implements AutoCloseable {
   }
 
   private void awaitJoined() {
-    long limit = environment.time().nanoTime() + LIMIT.toNanos();
-    while (!listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed())) {
-      if (environment.time().nanoTime() - limit > 0) {
-        throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
-      }
-      environment.pause(Duration.ofMillis(20));
-    }
+    BooleanSupplier joined = () -> listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed());
+if (!environment.await(LIMIT, Duration.ofMillis(20), joined)) {
+throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
+}
     if (closed() > 0) {
       String why =
           listeners.stream()

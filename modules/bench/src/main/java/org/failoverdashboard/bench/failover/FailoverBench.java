@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.failover;
 
+import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -53,7 +54,8 @@ public final class FailoverBench {
   private void measure() {
     Path directory = StateDirectory.of(environment.repository(), "bench");
     StateDirectory.takeEmpty(directory, "A benchmark");
-    LabProgram system = LabProgram.starting(options(directory), environment.time());
+    LabProgram.Options options = LabProgram.Options.onFreePorts(environment.repository(), directory);
+LabProgram system = LabProgram.starting(options, environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();
     console.step("Starting the program and three servers", () -> bringUp(system, directory));
@@ -69,16 +71,6 @@ public final class FailoverBench {
     Path file = directory.resolve(settings.file(scenario));
     result.write(file);
     return file;
-  }
-
-  private LabProgram.Options options(Path directory) {
-    return new LabProgram.Options(
-        environment.repository(),
-        directory,
-        PortAllocator.shared().next(),
-        PortAllocator.shared().next(),
-        Map.of(),
-        false);
   }
 
   private void bringUp(LabProgram system, Path directory) {
@@ -114,9 +106,9 @@ public final class FailoverBench {
   }
 
   private FailoverResult runs(FailoverTrial trial, LabCluster cluster, Scenario scenario) {
-    List<FailoverRun> runs = new ArrayList<>();
+    List<Run> runs = new ArrayList<>();
     for (int number = 1; number <= settings.runs(); number++) {
-      FailoverRun run = trial.run();
+      Run run = trial.run();
       runs.add(run);
       environment.console().say(scenario.word() + " " + run.line(number));
     }
@@ -164,7 +156,12 @@ public final class FailoverBench {
     String whenSilent = settings.sync() ? null : "fail_over";
     PolicyForm policy =
         PolicyForm.losing(maxLoss, 0L, 0L).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent);
-    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
+    return withPolicy(inventory, policy);
+}
+
+/** The same inventory with that policy for every cluster. */
+static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
+List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
     return new InventoryForm(
         inventory.regions(),
         clusters.stream()

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.failover;
 
+import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ final class FailoverTrial {
     this.time = environment.time();
   }
 
-  FailoverRun run() {
+  Run run() {
     LabNode primary = calmPrimary();
     lostBefore.addAll(lostOn(primary));
     Scenario.Target target = new Scenario.Target(cluster.name(), primary, system.client());
@@ -82,7 +83,7 @@ final class FailoverTrial {
     return measured(incident, primary, successor, struckAt, beforeNanos);
   }
 
-  private FailoverRun measured(
+  private Run measured(
       JsonNode incident, LabNode primary, LabNode successor, Instant struckAt, long beforeNanos) {
     Gap gap = writer.longestGapSince(beforeNanos - CALM.toNanos() / 2).orElseThrow();
     Map<String, Double> phases = phases(incident);
@@ -90,7 +91,7 @@ final class FailoverTrial {
         Stream.concat(writer.acknowledged().stream(), local.acknowledged().stream())
             .filter(row -> row.nanoTime() - beforeNanos > 0)
             .toList();
-    return new FailoverRun(
+    return new Run(
         gap.length().toNanos() / 1e6,
         sinceStrike(incident, "CONFIRMED", struckAt),
         phases.getOrDefault("promoted", Double.NaN) - phases.getOrDefault("confirmed", Double.NaN),

@@ -127,12 +127,7 @@ public final class RegionBench {
   /** One event follows the other. */
   private static InventoryForm withoutCoolDown(InventoryForm inventory) {
     PolicyForm policy = PolicyForm.losing(DemoTopology.CATALOG_MAX_LOSS_BYTES, 0L, 0L);
-    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
-    return new InventoryForm(
-        inventory.regions(),
-        clusters.stream()
-            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
-            .toList());
+    return FailoverBench.withPolicy(inventory, policy);
   }
 
   /**
@@ -266,12 +261,8 @@ public final class RegionBench {
   }
 
   private void await(String what, BooleanSupplier happened) {
-    long limit = environment.time().nanoTime() + LIMIT.toNanos();
-    while (!happened.getAsBoolean()) {
-      if (environment.time().nanoTime() - limit > 0) {
-        throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
+      if (!environment.await(LIMIT, POLL, happened)) {
+      throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
       }
-      environment.pause(POLL);
-    }
   }
 }

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.history;
 
+import org.failoverdashboard.bench.history.BenchSql.Work;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.sql.SQLException;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class AuditTrial {
   static final String REPORT = "report of an incident";
 
-  private static final int READS = 100;
   private static final int PAGE = 51;
   private static final int STREAM_PAGE = 50;
   private static final int STREAMS = 200;
@@ -46,10 +46,6 @@ final class AuditTrial {
              jsonb_build_object('name', 'cluster-' || i %% %1$d, 'number', i), decode(repeat('00', 32), 'hex')
         from generate_series(%4$d, %5$d) i\
       """;
-
-  private interface Read {
-    void run() throws SQLException;
-  }
 
   private final BenchSql sql;
   private final StandaloneHistory history;
@@ -138,14 +134,8 @@ final class AuditTrial {
     return "w" + (int) (WORDS * Math.pow(random.nextDouble(), power));
   }
 
-  private HistoryResult.ReadTimes reading(String what, Read read) throws SQLException {
-    double[] times = new double[READS];
-    for (int i = 0; i < READS; i++) {
-      long began = environment.time().nanoTime();
-      read.run();
-      times[i] = (environment.time().nanoTime() - began) / 1e6;
-    }
-    return HistoryResult.ReadTimes.of(what, times);
+  private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
+      return HistoryResult.ReadTimes.of(what, environment.time(), work);
   }
 
   /**

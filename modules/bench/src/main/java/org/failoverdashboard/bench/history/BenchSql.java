@@ -10,6 +10,11 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /** What benchmarks ask and tell their own database. */
 record BenchSql(DataSource control) {
+/** What is timed. */
+interface Work {
+void run() throws SQLException;
+}
+
   /** The first column of the first row. */
   long number(String sql) throws SQLException {
       return Sql.one(control, sql, row -> row.getLong(1));

@@ -140,22 +140,14 @@ public final class HistoryBench {
     Ending.closes("stop-postgres", server::close);
     environment.console().step("Starting PostgreSQL", server::start);
     try {
-      DataSource control = new OneConnection(source(server)).dataSource();
-      Flyway.configure().dataSource(source(server)).load().migrate();
+      DataSource control = new OneConnection(server.dataSource()).dataSource();
+      Flyway.configure().dataSource(server.dataSource()).load().migrate();
       return measuring.measure(control);
     } catch (SQLException e) {
       throw new LauncherException("The benchmark's database failed: " + e.getMessage(), e);
     } finally {
       server.stop(StopMode.IMMEDIATE);
     }
-  }
-
-  private static DataSource source(PostgresServer server) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(server.jdbcUrl("postgres"));
-    source.setUser("postgres");
-    source.setPassword("bench");
-    return source;
   }
 
   /**

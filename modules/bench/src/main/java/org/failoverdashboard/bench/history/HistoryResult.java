@@ -1,5 +1,7 @@
 package org.failoverdashboard.bench.history;
 
+import org.failoverdashboard.regions.api.time.Time;
+import java.sql.SQLException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.Arrays;
@@ -50,7 +52,20 @@ record HistoryResult(
   /** How long a kind of reading took, in ms. */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   record ReadTimes(String what, int times, double medianMs, double p95Ms, double maxMs) {
-    static ReadTimes of(String what, double[] times) {
+    private static final int READS = 100;
+
+/** Reads it over and over, and times each. */
+static ReadTimes of(String what, Time time, BenchSql.Work read) throws SQLException {
+double[] times = new double[READS];
+for (int i = 0; i < READS; i++) {
+long began = time.nanoTime();
+read.run();
+times[i] = (time.nanoTime() - began) / 1e6;
+}
+return of(what, times);
+}
+
+static ReadTimes of(String what, double[] times) {
       double[] sorted = Arrays.stream(times).sorted().toArray();
       return new ReadTimes(
           what,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.bench.history;
 
+import org.failoverdashboard.bench.history.BenchSql.Work;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -30,7 +31,6 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 final class HistoryTrial {
   private static final int STREAMS = 200;
   private static final int EVENT_BATCH = 500;
-  private static final int READS = 100;
   private static final int POINTS = 1_000;
 
   /** How a read is named whose time is asked for. */
@@ -45,10 +45,6 @@ final class HistoryTrial {
    * @param samples are there before any is written
    */
   record Size(Duration seconds, int nodes, int events, int samples) {}
-
-  private interface Work {
-    void run() throws SQLException;
-  }
 
   private final DataSource control;
   private final BenchSql sql;
@@ -197,13 +193,7 @@ final class HistoryTrial {
   }
 
   private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-    double[] times = new double[READS];
-    for (int i = 0; i < READS; i++) {
-      long began = environment.time().nanoTime();
-      work.run();
-      times[i] = ms(began);
-    }
-    return HistoryResult.ReadTimes.of(what, times);
+      return HistoryResult.ReadTimes.of(what, environment.time(), work);
   }
 
   static String chartOf(int days) {

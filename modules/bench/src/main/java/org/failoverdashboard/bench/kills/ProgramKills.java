@@ -54,14 +54,11 @@ public final class ProgramKills {
 
   public ProgramKills(Path directory, long seed, Environment environment) {
     this.settings =
-        new ProgramSettings(
+        ProgramSettings.onFreePorts(
             environment.repository(),
             directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
             // What people are answered here comes from one person.
             Map.of("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0"),
-            false,
             true);
     this.environment = environment;
     this.seed = seed;
@@ -138,14 +135,9 @@ public final class ProgramKills {
   }
 
   private void until(String what, BooleanSupplier condition) {
-    long limit = environment.time().nanoTime() + COMES_BACK.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (environment.time().nanoTime() > limit) {
-        throw new LauncherException(
-            what + " not within " + COMES_BACK.toMinutes() + " min; seed " + seed);
+      if (!environment.await(COMES_BACK, LOOK_EVERY, condition)) {
+      throw new LauncherException(what + " not within " + COMES_BACK.toMinutes() + " min; seed " + seed);
       }
-      environment.pause(LOOK_EVERY);
-    }
   }
 
   /** Something that notes can be added to, from before the program looks. */

@@ -66,7 +66,7 @@ public final class RecorderKills {
   public KillsResult run(int kills) {
     try {
       server.start();
-      Flyway.configure().dataSource(source()).load().migrate();
+      Flyway.configure().dataSource(server.dataSource()).load().migrate();
       Process program = start();
       for (int i = 0; i < kills; i++) {
         environment.pause(Duration.ofMillis(200 + random.nextInt(LONGEST_LIFE_MS)));
@@ -84,10 +84,7 @@ public final class RecorderKills {
 
   /** On a busy machine all lives may have been too short for one. */
   private void awaitAnswer() {
-    long limit = environment.time().nanoTime() + LAST_WRITES.toNanos();
-    while (answered.isEmpty() && environment.time().nanoTime() < limit) {
-      environment.pause(Duration.ofMillis(50));
-    }
+      environment.await(LAST_WRITES, Duration.ofMillis(50), () -> !answered.isEmpty());
   }
 
   /** Now and then both. */
@@ -184,20 +181,12 @@ public final class RecorderKills {
   }
 
   private KillsResult counted() throws SQLException {
-      List<UUID> stored = Sql.list(source(), "select id from event", row -> row.getObject(1, UUID.class));
+      List<UUID> stored = Sql.list(server.dataSource(), "select id from event", row -> row.getObject(1, UUID.class));
       Set<UUID> distinct = new HashSet<>(stored);
       Set<UUID> left = new HashSet<>(answered);
       left.removeAll(distinct);
       int twice = stored.size() - distinct.size();
-      boolean holds = StandaloneHistory.verify(source(), null).holds();
+      boolean holds = StandaloneHistory.verify(server.dataSource(), null).holds();
       return new KillsResult(seed, programKills, databaseKills, answered.size(), 0, stored.size(), left.size(), twice, holds);
-  }
-
-  private DataSource source() {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(server.jdbcUrl("postgres"));
-    source.setUser("postgres");
-    source.setPassword(PASSWORD);
-    return source;
   }
 }

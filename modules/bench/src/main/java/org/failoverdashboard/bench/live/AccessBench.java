@@ -92,13 +92,10 @@ public final class AccessBench {
 
   private Program start(Path directory) {
     return Program.start(
-        new ProgramSettings(
+        ProgramSettings.onFreePorts(
             environment.repository(),
             directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
             Map.of(),
-            false,
             false),
         environment.time());
   }

@@ -130,7 +130,7 @@ public final class LiveBench {
       case PROBES -> ProbesPart.measure(stage, settings, figures);
       case PUSH -> PushPart.measure(stage, settings, figures);
       case PAUSED -> PausedPart.measure(stage, settings, figures);
-      case REST -> RestPart.measure(stage, settings, figures);
+      case REST -> RestPart.measure(stage, figures);
       case MANY -> PushPart.measureMany(stage, settings, figures);
       case TWO -> TwoPart.measure(stage, settings, figures);
     }

@@ -112,13 +112,10 @@ final class ProgramUnderLoad implements AutoCloseable {
     unlimited.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     Program program =
         Program.start(
-            new ProgramSettings(
+            ProgramSettings.onFreePorts(
                 environment.repository(),
                 directory.resolve(name),
-                PortAllocator.shared().next(),
-                PortAllocator.shared().next(),
                 unlimited,
-                false,
                 false),
             environment.time());
     programs.add(program);

@@ -23,7 +23,7 @@ final class RestPart {
 
   private RestPart() {}
 
-  static void measure(ProgramUnderLoad stage, LiveBench.Settings settings, Figures figures) {
+  static void measure(ProgramUnderLoad stage, Figures figures) {
     RestLoad asking = new RestLoad(stage.door(stage.first()), stage.environment());
     List<String> all = List.of("/api/v1/regions?limit=" + stage.nodes());
     List<String> one = new ArrayList<>();

@@ -172,12 +172,8 @@ public final class StartBench {
   }
 
   private void await(String what, BooleanSupplier happened) {
-    long limit = environment.time().nanoTime() + LIMIT.toNanos();
-    while (!happened.getAsBoolean()) {
-      if (environment.time().nanoTime() - limit > 0) {
-        throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
+      if (!environment.await(LIMIT, POLL, happened)) {
+      throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
       }
-      environment.pause(POLL);
-    }
   }
 }

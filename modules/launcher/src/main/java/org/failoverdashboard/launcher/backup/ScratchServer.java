@@ -40,7 +40,7 @@ final class ScratchServer {
             environment.time());
     try {
       server.start();
-      DataSource restored = source(server);
+      DataSource restored = server.dataSource();
       new Loader(archive, restored).load(asItIs -> {});
       return proof(restored);
     } catch (SQLException | IOException e) {
@@ -55,14 +55,6 @@ final class ScratchServer {
   static InventoryProof proof(DataSource restored) throws SQLException {
     Flyway.configure().dataSource(restored).load().migrate();
     return StandaloneHistory.proveInventory(restored);
-  }
-
-  private static DataSource source(PostgresServer server) {
-    PGSimpleDataSource source = new PGSimpleDataSource();
-    source.setUrl(server.jdbcUrl("postgres"));
-    source.setUser(server.settings().superuser());
-    source.setPassword(PASSWORD);
-    return source;
   }
 
   private static void remove(Path directory) {
