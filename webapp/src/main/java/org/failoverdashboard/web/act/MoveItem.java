@@ -66,11 +66,7 @@ public record MoveItem(
     }
 
     private static @Nullable Instant at(Incident incident, IncidentPhase phase) {
-      return incident.phases().stream()
-          .filter(reached -> reached.phase() == phase)
-          .map(Incident.Phase::at)
-          .findFirst()
-          .orElse(null);
+      return incident.reached(phase).orElse(null);
     }
 
     /**

@@ -115,4 +115,9 @@ public record Incident(
   public Incident {
     phases = List.copyOf(phases);
   }
+
+  /** When it first came to that phase; empty until then. */
+  public Optional<Instant> reached(IncidentPhase phase) {
+    return phases.stream().filter(it -> it.phase() == phase).map(Phase::at).findFirst();
+  }
 }

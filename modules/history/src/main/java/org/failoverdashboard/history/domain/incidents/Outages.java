@@ -43,7 +43,7 @@ final class Outages {
   static Optional<Outage> of(Incident incident, Instant now) {
     Optional<Instant> begin =
         isPlanned(incident)
-            ? at(incident, IncidentPhase.QUIESCED)
+            ? incident.reached(IncidentPhase.QUIESCED)
             : Optional.of(incident.startedAt());
     return begin.map(from -> new Outage(from, later(from, end(incident, from, now))));
   }
@@ -53,7 +53,7 @@ final class Outages {
     return switch (incident.kind()) {
       case FAILOVER, STALL -> false;
       case SWITCHOVER -> true;
-      case DRILL -> at(incident, IncidentPhase.ORDERED).isPresent();
+      case DRILL -> incident.reached(IncidentPhase.ORDERED).isPresent();
     };
   }
 
@@ -61,15 +61,8 @@ final class Outages {
     if (incident.rtoMs() != null) {
       return from.plusMillis(incident.rtoMs());
     }
-    return at(incident, IncidentPhase.WRITABLE)
+    return incident.reached(IncidentPhase.WRITABLE)
         .orElse(incident.endedAt() == null ? now : incident.endedAt());
-  }
-
-  private static Optional<Instant> at(Incident incident, IncidentPhase phase) {
-    return incident.phases().stream()
-        .filter(reached -> reached.phase() == phase)
-        .map(Incident.Phase::at)
-        .findFirst();
   }
 
   private static Instant later(Instant one, Instant other) {

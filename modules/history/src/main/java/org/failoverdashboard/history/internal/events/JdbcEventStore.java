@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -139,25 +140,12 @@ public final class JdbcEventStore implements EventStore {
    */
   private List<DomainEvent> ends(
       Connection connection, String sql, IncidentPhase phase, String reason) throws SQLException {
-    List<DomainEvent> ends = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(sql);
-        ResultSet rows = statement.executeQuery()) {
-      while (rows.next()) {
-        UUID incident = rows.getObject(1, UUID.class);
-        OffsetDateTime at = rows.getObject(3, OffsetDateTime.class);
-        Instant ended = at == null ? time.now() : at.toInstant();
-        ends.add(
-            new DomainEvent(
-                ids.next(),
-                rows.getString(2),
-                IncidentProjection.type(phase),
-                ended,
-                by,
-                incident,
-                reason,
-                Map.of()));
-      }
-    }
-    return ends;
+    return Sql.list(connection, sql, row -> {
+UUID incident = row.getObject(1, UUID.class);
+OffsetDateTime at = row.getObject(3, OffsetDateTime.class);
+Instant ended = at == null ? time.now() : at.toInstant();
+String type = IncidentProjection.type(phase);
+return new DomainEvent(ids.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
+});
   }
 }

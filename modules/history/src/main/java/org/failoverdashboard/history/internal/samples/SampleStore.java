@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Array;
 import java.io.ByteArrayInputStream;
@@ -78,14 +79,14 @@ public final class SampleStore {
       connection.setAutoCommit(false);
       try {
         learnSeries(connection, samples);
-        execute(connection, before);
+        Sql.execute(connection, before.toArray(String[]::new));
         copy(connection, copy, SampleCopy.lines(samples, series));
-        execute(connection, after);
+        Sql.execute(connection, after.toArray(String[]::new));
         markDue(connection, samples);
         connection.commit();
       } catch (SQLException | RuntimeException e) {
         series.clear();
-        rollBack(connection, e);
+        EventAppender.rollBack(connection, e);
         throw e;
       }
     }
@@ -96,14 +97,6 @@ public final class SampleStore {
       connection.unwrap(PGConnection.class).getCopyAPI().copyIn(copy, in);
     } catch (IOException e) {
       throw new SQLException("The connection was lost while samples were copied", "08006", e);
-    }
-  }
-
-  private static void execute(Connection connection, List<String> statements) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      for (String sql : statements) {
-        statement.execute(sql);
-      }
     }
   }
 
@@ -131,14 +124,6 @@ Sql.each(connection, "select node_id, id from sample_series where observer = ? a
         minutes.stream().map(minute -> OffsetDateTime.ofInstant(minute, ZoneOffset.UTC)).toArray();
     Array due = connection.createArrayOf("timestamptz", marks);
 Sql.call(connection, DUE, due, due);
-  }
-
-  private static void rollBack(Connection connection, Exception because) {
-    try {
-      connection.rollback();
-    } catch (SQLException e) {
-      because.addSuppressed(e);
-    }
   }
 
   /** Samples as lines of COPY's text format (PostgreSQL manual, COPY). */
