@@ -69,19 +69,15 @@ final class AlertRows {
 
   private static List<Alert> told(Connection connection, List<Alert> alerts) throws SQLException {
     Map<UUID, List<Alert.Told>> told = new HashMap<>();
-    Sql.each(connection, TOLD, row -> told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
-              .add(
-                  new Alert.Told(
-                      row.getString("name"),
-                      row.getObject("notice", UUID.class),
-                      Sql.instant(row, "first_at"),
-                      Sql.instant(row, "last_at"),
-                      row.getBoolean("in_hand"),
-                      row.getBoolean("over"))), connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
+    Sql.each(connection, TOLD, row -> told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>()).add(told(row)), connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
         .map(alert -> alert.with(told.getOrDefault(alert.id(), List.of())))
         .toList();
   }
+
+  private static Alert.Told told(ResultSet row) throws SQLException {
+return new Alert.Told(row.getString("name"), row.getObject("notice", UUID.class), Sql.instant(row, "first_at"), Sql.instant(row, "last_at"), row.getBoolean("in_hand"), row.getBoolean("over"));
+}
 
   /** False when it is open already. */
   static boolean insert(Connection connection, Alert alert) throws SQLException {

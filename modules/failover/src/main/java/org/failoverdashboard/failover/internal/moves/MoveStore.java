@@ -522,7 +522,7 @@ public final class MoveStore {
 
   /** The codes of all regions into which nothing is to be promoted. */
   Set<String> closed() throws SQLException {
-      String sql = "select distinct unnest(regions) from region_move" + " where kind = 'EVACUATE' and opened_at is null";
+      String sql = "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
       return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
   }
 
