@@ -1,16 +1,15 @@
 package org.failoverdashboard.embedded;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +78,10 @@ public final class NewControlServer implements AutoCloseable {
    * its tools may be asked before. A user that is not made yet gets them then.
    */
   public void grantDailyWork() throws SQLException {
-      try (Connection connection = source.getConnection()) {
+    try (Connection connection = source.getConnection()) {
       String sql = "select grant_daily_work(rolname) from pg_roles where rolname = ?::name";
       Sql.call(connection, sql, dailyUser);
-      }
+    }
   }
 
   /** All of it is there. */

@@ -1,13 +1,10 @@
 package org.failoverdashboard.embedded;
 
-import org.postgresql.ds.PGSimpleDataSource;
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +13,10 @@ import java.util.Properties;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.regions.api.network.HostPort;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * One real PostgreSQL server as a child process. It is used by one thread at a time, except that
@@ -128,7 +127,7 @@ public final class PostgresServer implements AutoCloseable {
       throw PostgresFailures.of("Cannot configure TLS of " + settings.name(), settings, e);
     }
     try (Connection connection = connect("postgres")) {
-Sql.execute(connection, "alter system set ssl = on", "select pg_reload_conf()");
+      Sql.execute(connection, "alter system set ssl = on", "select pg_reload_conf()");
     }
   }
 

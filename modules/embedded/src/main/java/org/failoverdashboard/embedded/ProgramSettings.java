@@ -32,9 +32,11 @@ public record ProgramSettings(
   }
 
   /** On ports that nobody has, and with no data kept from before. */
-  public static ProgramSettings onFreePorts(Path repository, Path directory, Map<String, String> environment, boolean quickStart) {
+  public static ProgramSettings onFreePorts(
+      Path repository, Path directory, Map<String, String> environment, boolean quickStart) {
     PortAllocator ports = PortAllocator.shared();
-    return new ProgramSettings(repository, directory, ports.next(), ports.next(), environment, false, quickStart);
+    return new ProgramSettings(
+        repository, directory, ports.next(), ports.next(), environment, false, quickStart);
   }
 
   boolean hasOwnDatabase() {

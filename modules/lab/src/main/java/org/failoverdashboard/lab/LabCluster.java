@@ -1,12 +1,10 @@
 package org.failoverdashboard.lab;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +24,7 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.lab.LabSpec.NodeSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -233,11 +232,11 @@ public final class LabCluster implements AutoCloseable {
 
   private static void execute(LabNode node, String database, String... commands)
       throws SQLException {
-      try (Connection connection = node.server().connect(database)) {
+    try (Connection connection = node.server().connect(database)) {
       // There is no standby yet to wait for.
       Sql.execute(connection, "SET synchronous_commit = local");
       Sql.execute(connection, commands);
-      }
+    }
   }
 
   private void startAll() {

@@ -1,13 +1,11 @@
 package org.failoverdashboard.lab;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Makes a node a standby of the current primary by a fresh copy. Starting a crashed primary
@@ -62,13 +60,13 @@ final class Rejoin {
    * Level API").
    */
   private static void cloneRunning(LabNode primary, Path to) throws SQLException, IOException {
-      try (Connection connection = primary.server().connect("postgres")) {
+    try (Connection connection = primary.server().connect("postgres")) {
       Sql.execute(connection, "SELECT pg_backup_start('rejoin', fast => true)");
       DataDirectories.clear(to);
       DataDirectories.copyRunning(primary.server().dataDirectory(), to);
       String stop = "SELECT labelfile FROM pg_backup_stop(wait_for_archive => false)";
       String label = Sql.one(connection, stop, row -> row.getString(1));
       Files.writeString(to.resolve("backup_label"), label);
-      }
+    }
   }
 }

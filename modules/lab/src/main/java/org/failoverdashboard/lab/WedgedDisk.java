@@ -1,13 +1,12 @@
 package org.failoverdashboard.lab;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Signal;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -95,13 +94,13 @@ public final class WedgedDisk implements AutoCloseable {
   }
 
   private static long backend(Connection session) throws SQLException {
-      return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
+    return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
   }
 
   private static void execute(PostgresServer server, String... commands) throws SQLException {
-      try (Connection connection = server.connect("postgres")) {
+    try (Connection connection = server.connect("postgres")) {
       Sql.execute(connection, commands);
-      }
+    }
   }
 
   /** The disk answers again, and what hung goes on; does nothing for a server that has ended. */

@@ -1,12 +1,12 @@
 package org.failoverdashboard.launcher;
 
-import java.util.function.BooleanSupplier;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.regions.api.time.SystemTime;

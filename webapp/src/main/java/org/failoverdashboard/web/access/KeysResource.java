@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.access;
 
-import org.failoverdashboard.web.rest.PathIds;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.BeanParam;
@@ -27,6 +26,7 @@ import org.failoverdashboard.access.api.NewApiKey;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
+import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
 /** The keys by which programs sign in. */
@@ -94,6 +94,6 @@ public class KeysResource {
   }
 
   private static UUID uuid(String id) {
-      return PathIds.uuid("id", "a key's", id);
+    return PathIds.uuid("id", "a key's", id);
   }
 }

@@ -31,19 +31,20 @@ public class PageQuery {
    * @throws InvalidInputException when it is no number or out of range
    */
   int limit() {
-      return wholeNumber("limit", limit, MAX_LIMIT);
-      }
-      
-      static int wholeNumber(String field, String text, int most) {
-      try {
+    return wholeNumber("limit", limit, MAX_LIMIT);
+  }
+
+  static int wholeNumber(String field, String text, int most) {
+    try {
       int number = Integer.parseInt(text);
       if (number >= 1 && number <= most) {
-      return number;
+        return number;
       }
-      } catch (NumberFormatException e) {
+    } catch (NumberFormatException e) {
       // Answered below as any other number that is none of those allowed.
-      }
-      throw new InvalidInputException(field, "must be a whole number from 1 to " + most + ", was " + text);
+    }
+    throw new InvalidInputException(
+        field, "must be a whole number from 1 to " + most + ", was " + text);
   }
 
   /**

@@ -61,6 +61,6 @@ public class RangeQuery {
   }
 
   private int points() {
-      return PageQuery.wholeNumber("points", points, Charts.MAX_POINTS);
+    return PageQuery.wholeNumber("points", points, Charts.MAX_POINTS);
   }
 }

@@ -1,11 +1,7 @@
 package org.failoverdashboard.web.security;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.text.Normalizer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,6 +14,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.jspecify.annotations.Nullable;
@@ -218,6 +215,6 @@ final class Attempts {
   }
 
   private static String digest(String name) {
-      return HexFormat.of().formatHex(Sha256.of(name), 0, 16);
+    return HexFormat.of().formatHex(Sha256.of(name), 0, 16);
   }
 }

@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.simulate;
 
-import org.failoverdashboard.web.rest.PathIds;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -15,7 +14,6 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
-import java.util.UUID;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
@@ -26,6 +24,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.live.status.SimulationItem;
+import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
 /** Faults that people simulate: real in a lab, only shown anywhere else. */

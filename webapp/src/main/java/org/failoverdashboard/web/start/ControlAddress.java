@@ -1,6 +1,5 @@
 package org.failoverdashboard.web.start;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
 import jakarta.ejb.ConcurrencyManagement;
@@ -22,6 +21,7 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +121,7 @@ public class ControlAddress {
 
   private void giveUpSessions() throws SQLException {
     try {
-Sql.execute(pool, GIVE_UP);
+      Sql.execute(pool, GIVE_UP);
     } catch (SQLException refused) {
       if (!STALE.equals(refused.getSQLState())) {
         throw refused;

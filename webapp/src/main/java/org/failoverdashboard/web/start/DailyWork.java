@@ -1,14 +1,11 @@
 package org.failoverdashboard.web.start;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * What the owner of the tables settles for daily work: which rights the program's user has, for how
@@ -45,7 +42,7 @@ final class DailyWork {
   void settle(int days) throws SQLException {
     String user = Sql.one(daily, "select current_user", TEXT);
     try (Connection connection = owner.getConnection()) {
-Sql.call(connection, "select grant_daily_work(?::name)", user);
+      Sql.call(connection, "select grant_daily_work(?::name)", user);
       keep(connection, days);
       makeRoom(connection);
     }
@@ -62,7 +59,8 @@ Sql.call(connection, "select grant_daily_work(?::name)", user);
 
   /** An instance that was not given the owner leaves it as others settled it. */
   private static void keep(Connection connection, int days) throws SQLException {
-    if (Sql.one(connection, "select has_table_privilege('event_keeping', 'UPDATE')", TEXT).equals("f")) {
+    if (Sql.one(connection, "select has_table_privilege('event_keeping', 'UPDATE')", TEXT)
+        .equals("f")) {
       return;
     }
     Sql.update(connection, "update event_keeping set days = ? where days <> ?", days, days);
@@ -71,7 +69,9 @@ Sql.call(connection, "select grant_daily_work(?::name)", user);
   /** For more failovers than there are between two starts; a disk that is full by now has none. */
   private static void makeRoom(Connection connection) {
     try {
-Sql.execute(connection, "select make_room(200)", 
+      Sql.execute(
+          connection,
+          "select make_room(200)",
           "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
     } catch (SQLException full) {
       LOG.log(Level.WARNING, "No room is kept for failovers on a full disk", full);

@@ -1,11 +1,7 @@
 package org.failoverdashboard.access.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import org.failoverdashboard.regions.api.secrets.Sha256;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /** What became of a refresh token. */
 public sealed interface Renewal {
@@ -38,6 +34,6 @@ public sealed interface Renewal {
    * needed.
    */
   static String digest(String refreshToken) {
-      return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(refreshToken));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(Sha256.of(refreshToken));
   }
 }

@@ -1,16 +1,12 @@
 package org.failoverdashboard.access.domain;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Locale;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /**
  * Passwords that were stolen elsewhere and that everybody tries: those of twelve characters and
@@ -39,8 +35,8 @@ final class BreachedPasswords {
 
   /** What is kept of a password: never negative, so that order is that of the bytes. */
   static long fingerprint(String password) {
-      byte[] hash = Sha256.of(password.toLowerCase(Locale.ROOT));
-      return ByteBuffer.wrap(hash).getLong() >>> UNUSED_BITS;
+    byte[] hash = Sha256.of(password.toLowerCase(Locale.ROOT));
+    return ByteBuffer.wrap(hash).getLong() >>> UNUSED_BITS;
   }
 
   private static long[] read() {

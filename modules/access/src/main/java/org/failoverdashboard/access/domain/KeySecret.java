@@ -1,13 +1,10 @@
 package org.failoverdashboard.access.domain;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /**
  * The secret of a key: {@code fdk_} and a prefix that is shown, a dot, and 256 random bits. With so
@@ -41,7 +38,7 @@ public record KeySecret(String text) {
   }
 
   public byte[] hash() {
-      return Sha256.of(text);
+    return Sha256.of(text);
   }
 
   /** Without the secret. */

@@ -563,7 +563,7 @@ public final class AlertTable {
 
   /** When it was proved that nobody can use the primary; empty until then. */
   public static Optional<Instant> lostAt(Incident incident) {
-      return incident.reached(IncidentPhase.CONFIRMED);
+    return incident.reached(IncidentPhase.CONFIRMED);
   }
 
   private static String tookOver(Incident incident) {

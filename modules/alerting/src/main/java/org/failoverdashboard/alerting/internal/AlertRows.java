@@ -1,13 +1,9 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +11,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
-import org.jspecify.annotations.Nullable;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Alerts as rows of the table {@code alert}. */
 final class AlertRows {
@@ -63,25 +59,38 @@ final class AlertRows {
 
   static List<Alert> read(Connection connection, String which, Object... arguments)
       throws SQLException {
-      List<Alert> alerts = Sql.list(connection, SELECT + which, AlertRows::alert, arguments);
-      return alerts.isEmpty() ? alerts : told(connection, alerts);
+    List<Alert> alerts = Sql.list(connection, SELECT + which, AlertRows::alert, arguments);
+    return alerts.isEmpty() ? alerts : told(connection, alerts);
   }
 
   private static List<Alert> told(Connection connection, List<Alert> alerts) throws SQLException {
     Map<UUID, List<Alert.Told>> told = new HashMap<>();
-    Sql.each(connection, TOLD, row -> told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>()).add(told(row)), connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
+    Sql.each(
+        connection,
+        TOLD,
+        row ->
+            told.computeIfAbsent(row.getObject("alert_id", UUID.class), _ -> new ArrayList<>())
+                .add(told(row)),
+        connection.createArrayOf("uuid", alerts.stream().map(Alert::id).toArray()));
     return alerts.stream()
         .map(alert -> alert.with(told.getOrDefault(alert.id(), List.of())))
         .toList();
   }
 
   private static Alert.Told told(ResultSet row) throws SQLException {
-return new Alert.Told(row.getString("name"), row.getObject("notice", UUID.class), Sql.instant(row, "first_at"), Sql.instant(row, "last_at"), row.getBoolean("in_hand"), row.getBoolean("over"));
-}
+    return new Alert.Told(
+        row.getString("name"),
+        row.getObject("notice", UUID.class),
+        Sql.instant(row, "first_at"),
+        Sql.instant(row, "last_at"),
+        row.getBoolean("in_hand"),
+        row.getBoolean("over"));
+  }
 
   /** False when it is open already. */
   static boolean insert(Connection connection, Alert alert) throws SQLException {
-    return Sql.update(connection,
+    return Sql.update(
+            connection,
             INSERT,
             alert.id(),
             alert.subject(),

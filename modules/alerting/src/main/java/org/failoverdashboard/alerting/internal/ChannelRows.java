@@ -1,18 +1,13 @@
 package org.failoverdashboard.alerting.internal;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,6 +19,7 @@ import org.failoverdashboard.alerting.api.Scope;
 import org.failoverdashboard.alerting.api.Silence;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.domain.Notice;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +87,20 @@ final class ChannelRows {
   }
 
   List<Channel> all(Connection connection) throws SQLException {
-      return Sql.list(connection, CHANNELS, row -> new Channel(row.getObject("id", UUID.class), row.getString("name"), ChannelType.valueOf(row.getString("type")), row.getString("shown"), Sql.instant(row, "created_at"), Sql.instantOrNull(row, "told_at"), row.getInt("failures"), row.getString("trouble"), Sql.instantOrNull(row, "next_try_at")));
+    return Sql.list(
+        connection,
+        CHANNELS,
+        row ->
+            new Channel(
+                row.getObject("id", UUID.class),
+                row.getString("name"),
+                ChannelType.valueOf(row.getString("type")),
+                row.getString("shown"),
+                Sql.instant(row, "created_at"),
+                Sql.instantOrNull(row, "told_at"),
+                row.getInt("failures"),
+                row.getString("trouble"),
+                Sql.instantOrNull(row, "next_try_at")));
   }
 
   Optional<Channel> find(Connection connection, String name) throws SQLException {
@@ -116,12 +125,12 @@ final class ChannelRows {
   }
 
   ChannelTarget target(Connection connection, UUID channel) throws SQLException {
-      String sql = "select sealed_target from alert_channel where id = ?";
-      byte[] sealed = Sql.first(connection, sql, row -> row.getBytes(1), channel);
-      if (sealed == null) {
+    String sql = "select sealed_target from alert_channel where id = ?";
+    byte[] sealed = Sql.first(connection, sql, row -> row.getBytes(1), channel);
+    if (sealed == null) {
       throw new SQLException("the channel is gone");
-      }
-      return read(sealer.open(channel, sealed), ChannelTarget.class);
+    }
+    return read(sealer.open(channel, sealed), ChannelTarget.class);
   }
 
   /** Where a channel leads; empty where its secret cannot be opened, which becomes its trouble. */
@@ -167,13 +176,12 @@ final class ChannelRows {
       Connection connection, Channel channel, Notice notice, Alert alert, Instant now, boolean over)
       throws SQLException {
     boolean inHand = notice.occasion() == Notice.Occasion.IN_HAND;
-    Sql.update(
-        connection, TOLD, notice.id(), now, now, inHand, over, alert.id(), channel.id());
+    Sql.update(connection, TOLD, notice.id(), now, now, inHand, over, alert.id(), channel.id());
   }
 
   List<Route> routes(Connection connection) throws SQLException {
-      String sql = "select content from alert_route order by place";
-      return Sql.list(connection, sql, row -> read(row.getString(1), Route.class));
+    String sql = "select content from alert_route order by place";
+    return Sql.list(connection, sql, row -> read(row.getString(1), Route.class));
   }
 
   void route(Connection connection, List<Route> routes) throws SQLException {
@@ -189,11 +197,21 @@ final class ChannelRows {
 
   /** Those that have not ended by that moment. */
   List<Silence> silences(Connection connection, Instant since) throws SQLException {
-      return Sql.list(connection,
-      """
-      select id, matching, begins_at, ends_at, silenced_by, reason
-        from alert_silence where ends_at > ? order by ends_at, id\
-      """, row -> new Silence(row.getObject("id", UUID.class), read(row.getString("matching"), Scope.class), Sql.instant(row, "begins_at"), Sql.instant(row, "ends_at"), row.getString("silenced_by"), row.getString("reason")), since);
+    return Sql.list(
+        connection,
+        """
+        select id, matching, begins_at, ends_at, silenced_by, reason
+          from alert_silence where ends_at > ? order by ends_at, id\
+        """,
+        row ->
+            new Silence(
+                row.getObject("id", UUID.class),
+                read(row.getString("matching"), Scope.class),
+                Sql.instant(row, "begins_at"),
+                Sql.instant(row, "ends_at"),
+                row.getString("silenced_by"),
+                row.getString("reason")),
+        since);
   }
 
   void silence(Connection connection, Silence silence) throws SQLException {

@@ -2,10 +2,8 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toCollection;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +25,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit.DeclaredBeside;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Channels and routes of a document, by the same checks as those of a page or of REST. */

@@ -2,7 +2,6 @@ package org.failoverdashboard.alerting.internal;
 
 import static java.util.stream.Collectors.toSet;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -33,6 +32,7 @@ import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -262,8 +262,7 @@ final class Delivery {
           trouble = leftOut == null ? trouble : leftOut;
         }
         case Receipt.Refused(String why) -> {
-          if (transactions.run(connection -> Sql.update(connection, GO_ON, channel.id()))
-              == 0) {
+          if (transactions.run(connection -> Sql.update(connection, GO_ON, channel.id())) == 0) {
             return;
           }
           refuse(channel, notice, why);
@@ -351,8 +350,8 @@ final class Delivery {
       int failures,
       @Nullable String trouble,
       @Nullable Instant again) {
-    transactions.run(connection ->
-        Sql.update(connection, END, toldAt, failures, trouble, again, channel.id()));
+    transactions.run(
+        connection -> Sql.update(connection, END, toldAt, failures, trouble, again, channel.id()));
   }
 
   /** How long what failed is left alone: longer each time, and never for long. */

@@ -1,6 +1,5 @@
 package org.failoverdashboard.bench.browsers;
 
-import java.util.function.BooleanSupplier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -15,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
@@ -93,10 +93,11 @@ public final class Browsers implements AutoCloseable {
   }
 
   private void awaitJoined() {
-    BooleanSupplier joined = () -> listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed());
-if (!environment.await(LIMIT, Duration.ofMillis(20), joined)) {
-throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
-}
+    BooleanSupplier joined =
+        () -> listeners.stream().allMatch(it -> it.hasJoined() || it.isClosed());
+    if (!environment.await(LIMIT, Duration.ofMillis(20), joined)) {
+      throw new LauncherException("Not every WebSocket got its snapshot within 3 min.");
+    }
     if (closed() > 0) {
       String why =
           listeners.stream()

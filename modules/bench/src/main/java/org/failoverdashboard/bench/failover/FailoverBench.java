@@ -1,17 +1,12 @@
 package org.failoverdashboard.bench.failover;
 
-import org.failoverdashboard.bench.failover.FailoverResult.Run;
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import org.failoverdashboard.lab.DemoTopology;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabProgram;
@@ -28,6 +23,7 @@ import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * {@code ./failover bench failover}: in each run something befalls the primary while clients
@@ -54,8 +50,9 @@ public final class FailoverBench {
   private void measure() {
     Path directory = StateDirectory.of(environment.repository(), "bench");
     StateDirectory.takeEmpty(directory, "A benchmark");
-    LabProgram.Options options = LabProgram.Options.onFreePorts(environment.repository(), directory);
-LabProgram system = LabProgram.starting(options, environment.time());
+    LabProgram.Options options =
+        LabProgram.Options.onFreePorts(environment.repository(), directory);
+    LabProgram system = LabProgram.starting(options, environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();
     console.step("Starting the program and three servers", () -> bringUp(system, directory));
@@ -157,11 +154,11 @@ LabProgram system = LabProgram.starting(options, environment.time());
     PolicyForm policy =
         PolicyForm.losing(maxLoss, 0L, 0L).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent);
     return withPolicy(inventory, policy);
-}
+  }
 
-/** The same inventory with that policy for every cluster. */
-static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
-List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
+  /** The same inventory with that policy for every cluster. */
+  static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
+    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
     return new InventoryForm(
         inventory.regions(),
         clusters.stream()
@@ -179,7 +176,7 @@ List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventor
 
   private static String version(LabCluster cluster) {
     try (Connection connection = cluster.primary().orElseThrow().server().connect("postgres")) {
-return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
+      return Sql.one(connection, "SHOW server_version", row -> row.getString(1));
     } catch (SQLException e) {
       throw new LauncherException("Cannot ask the primary for its version: " + e.getMessage(), e);
     }

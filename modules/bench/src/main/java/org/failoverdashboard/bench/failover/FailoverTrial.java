@@ -1,6 +1,5 @@
 package org.failoverdashboard.bench.failover;
 
-import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabProgram;

@@ -29,7 +29,6 @@ import org.failoverdashboard.launcher.Ending;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
@@ -261,8 +260,8 @@ public final class RegionBench {
   }
 
   private void await(String what, BooleanSupplier happened) {
-      if (!environment.await(LIMIT, POLL, happened)) {
+    if (!environment.await(LIMIT, POLL, happened)) {
       throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
-      }
+    }
   }
 }

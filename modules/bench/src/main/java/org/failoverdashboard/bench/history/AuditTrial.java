@@ -1,6 +1,5 @@
 package org.failoverdashboard.bench.history;
 
-import org.failoverdashboard.bench.history.BenchSql.Work;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.sql.SQLException;
@@ -9,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import javax.sql.DataSource;
+import org.failoverdashboard.bench.history.BenchSql.Work;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.audit.Audit;
 import org.failoverdashboard.history.api.audit.AuditCursor;
@@ -135,7 +135,7 @@ final class AuditTrial {
   }
 
   private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-      return HistoryResult.ReadTimes.of(what, environment.time(), work);
+    return HistoryResult.ReadTimes.of(what, environment.time(), work);
   }
 
   /**

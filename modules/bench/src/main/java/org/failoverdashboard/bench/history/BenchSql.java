@@ -1,28 +1,25 @@
 package org.failoverdashboard.bench.history;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import javax.sql.DataSource;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** What benchmarks ask and tell their own database. */
 record BenchSql(DataSource control) {
-/** What is timed. */
-interface Work {
-void run() throws SQLException;
-}
+  /** What is timed. */
+  interface Work {
+    void run() throws SQLException;
+  }
 
   /** The first column of the first row. */
   long number(String sql) throws SQLException {
-      return Sql.one(control, sql, row -> row.getLong(1));
+    return Sql.one(control, sql, row -> row.getLong(1));
   }
 
   void execute(String sql) {
     try {
-Sql.execute(control, sql);
+      Sql.execute(control, sql);
     } catch (SQLException e) {
       throw new LauncherException("The benchmark's database failed: " + e.getMessage(), e);
     }

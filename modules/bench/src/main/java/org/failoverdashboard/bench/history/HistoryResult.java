@@ -1,12 +1,12 @@
 package org.failoverdashboard.bench.history;
 
-import org.failoverdashboard.regions.api.time.Time;
-import java.sql.SQLException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import org.failoverdashboard.bench.failover.FailoverResult;
+import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * What {@code bench history} measured.
@@ -54,18 +54,18 @@ record HistoryResult(
   record ReadTimes(String what, int times, double medianMs, double p95Ms, double maxMs) {
     private static final int READS = 100;
 
-/** Reads it over and over, and times each. */
-static ReadTimes of(String what, Time time, BenchSql.Work read) throws SQLException {
-double[] times = new double[READS];
-for (int i = 0; i < READS; i++) {
-long began = time.nanoTime();
-read.run();
-times[i] = (time.nanoTime() - began) / 1e6;
-}
-return of(what, times);
-}
+    /** Reads it over and over, and times each. */
+    static ReadTimes of(String what, Time time, BenchSql.Work read) throws SQLException {
+      double[] times = new double[READS];
+      for (int i = 0; i < READS; i++) {
+        long began = time.nanoTime();
+        read.run();
+        times[i] = (time.nanoTime() - began) / 1e6;
+      }
+      return of(what, times);
+    }
 
-static ReadTimes of(String what, double[] times) {
+    static ReadTimes of(String what, double[] times) {
       double[] sorted = Arrays.stream(times).sorted().toArray();
       return new ReadTimes(
           what,

@@ -1,11 +1,6 @@
 package org.failoverdashboard.bench.history;
 
-import org.failoverdashboard.bench.history.BenchSql.Work;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +10,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.failoverdashboard.bench.history.BenchSql.Work;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
@@ -24,6 +20,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 
@@ -193,7 +190,7 @@ final class HistoryTrial {
   }
 
   private HistoryResult.ReadTimes reading(String what, Work work) throws SQLException {
-      return HistoryResult.ReadTimes.of(what, environment.time(), work);
+    return HistoryResult.ReadTimes.of(what, environment.time(), work);
   }
 
   static String chartOf(int days) {
@@ -232,8 +229,8 @@ final class HistoryTrial {
   }
 
   private List<NodeId> charted() throws SQLException {
-      String first = "select node_id from sample_series order by id limit " + HistoryFill.CHARTED;
-      return Sql.list(control, first, row -> new NodeId(row.getObject(1, UUID.class)));
+    String first = "select node_id from sample_series order by id limit " + HistoryFill.CHARTED;
+    return Sql.list(control, first, row -> new NodeId(row.getObject(1, UUID.class)));
   }
 
   private static NodeId node(int number) {

@@ -1,10 +1,6 @@
 package org.failoverdashboard.bench.kills;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -18,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.failoverdashboard.embedded.ControlServer;
 import org.failoverdashboard.embedded.EmbeddedServerException;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
@@ -27,6 +22,7 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 
@@ -135,9 +131,10 @@ public final class ProgramKills {
   }
 
   private void until(String what, BooleanSupplier condition) {
-      if (!environment.await(COMES_BACK, LOOK_EVERY, condition)) {
-      throw new LauncherException(what + " not within " + COMES_BACK.toMinutes() + " min; seed " + seed);
-      }
+    if (!environment.await(COMES_BACK, LOOK_EVERY, condition)) {
+      throw new LauncherException(
+          what + " not within " + COMES_BACK.toMinutes() + " min; seed " + seed);
+    }
   }
 
   /** Something that notes can be added to, from before the program looks. */
@@ -191,10 +188,14 @@ public final class ProgramKills {
   private record Counted(long stored, long missing, long twice) {}
 
   private static Counted count(DataSource source, Set<UUID> answered) throws SQLException {
-      List<UUID> stored = Sql.list(source, "select id from event where type = 'incident.note_added'", row -> row.getObject(1, UUID.class));
-      Set<UUID> distinct = new HashSet<>(stored);
-      Set<UUID> left = new HashSet<>(answered);
-      left.removeAll(distinct);
-      return new Counted(stored.size(), left.size(), stored.size() - distinct.size());
+    List<UUID> stored =
+        Sql.list(
+            source,
+            "select id from event where type = 'incident.note_added'",
+            row -> row.getObject(1, UUID.class));
+    Set<UUID> distinct = new HashSet<>(stored);
+    Set<UUID> left = new HashSet<>(answered);
+    left.removeAll(distinct);
+    return new Counted(stored.size(), left.size(), stored.size() - distinct.size());
   }
 }

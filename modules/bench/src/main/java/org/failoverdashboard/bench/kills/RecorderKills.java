@@ -1,15 +1,11 @@
 package org.failoverdashboard.bench.kills;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +16,6 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import javax.sql.DataSource;
 import org.failoverdashboard.embedded.EmbeddedServerException;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
@@ -29,8 +24,8 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.flywaydb.core.Flyway;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** Kills whoever records, or the control database, at random moments, and counts what is left. */
 public final class RecorderKills {
@@ -84,7 +79,7 @@ public final class RecorderKills {
 
   /** On a busy machine all lives may have been too short for one. */
   private void awaitAnswer() {
-      environment.await(LAST_WRITES, Duration.ofMillis(50), () -> !answered.isEmpty());
+    environment.await(LAST_WRITES, Duration.ofMillis(50), () -> !answered.isEmpty());
   }
 
   /** Now and then both. */
@@ -181,12 +176,22 @@ public final class RecorderKills {
   }
 
   private KillsResult counted() throws SQLException {
-      List<UUID> stored = Sql.list(server.dataSource(), "select id from event", row -> row.getObject(1, UUID.class));
-      Set<UUID> distinct = new HashSet<>(stored);
-      Set<UUID> left = new HashSet<>(answered);
-      left.removeAll(distinct);
-      int twice = stored.size() - distinct.size();
-      boolean holds = StandaloneHistory.verify(server.dataSource(), null).holds();
-      return new KillsResult(seed, programKills, databaseKills, answered.size(), 0, stored.size(), left.size(), twice, holds);
+    List<UUID> stored =
+        Sql.list(server.dataSource(), "select id from event", row -> row.getObject(1, UUID.class));
+    Set<UUID> distinct = new HashSet<>(stored);
+    Set<UUID> left = new HashSet<>(answered);
+    left.removeAll(distinct);
+    int twice = stored.size() - distinct.size();
+    boolean holds = StandaloneHistory.verify(server.dataSource(), null).holds();
+    return new KillsResult(
+        seed,
+        programKills,
+        databaseKills,
+        answered.size(),
+        0,
+        stored.size(),
+        left.size(),
+        twice,
+        holds);
   }
 }

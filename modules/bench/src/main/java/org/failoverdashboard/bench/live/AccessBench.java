@@ -8,7 +8,6 @@ import java.util.Set;
 import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.ResultFile;
 import org.failoverdashboard.bench.browsers.BrowserSession;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.launcher.Arguments;
@@ -92,11 +91,7 @@ public final class AccessBench {
 
   private Program start(Path directory) {
     return Program.start(
-        ProgramSettings.onFreePorts(
-            environment.repository(),
-            directory,
-            Map.of(),
-            false),
+        ProgramSettings.onFreePorts(environment.repository(), directory, Map.of(), false),
         environment.time());
   }
 }

@@ -13,7 +13,6 @@ import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.bench.servers.StateChanges;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
@@ -113,10 +112,7 @@ final class ProgramUnderLoad implements AutoCloseable {
     Program program =
         Program.start(
             ProgramSettings.onFreePorts(
-                environment.repository(),
-                directory.resolve(name),
-                unlimited,
-                false),
+                environment.repository(), directory.resolve(name), unlimited, false),
             environment.time());
     programs.add(program);
     return program;

@@ -172,8 +172,8 @@ public final class StartBench {
   }
 
   private void await(String what, BooleanSupplier happened) {
-      if (!environment.await(LIMIT, POLL, happened)) {
+    if (!environment.await(LIMIT, POLL, happened)) {
       throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
-      }
+    }
   }
 }

@@ -2,20 +2,18 @@ package org.failoverdashboard.bench.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.bench.failover.FailoverResult.Run;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FailoverResultTest {
-  private static final Run QUICK =
-      new Run(60, 10, 30, 0, 0, Map.of("confirmed", 5.0));
-  private static final Run SLOW =
-      new Run(200, 40, 90, 2, 1, Map.of("confirmed", 30.0));
+  private static final Run QUICK = new Run(60, 10, 30, 0, 0, Map.of("confirmed", 5.0));
+  private static final Run SLOW = new Run(200, 40, 90, 2, 1, Map.of("confirmed", 30.0));
   private static final FailoverResult RESULT =
       new FailoverResult("kill", "on", "off", "off", 16, "18.6", List.of(QUICK, SLOW));
 

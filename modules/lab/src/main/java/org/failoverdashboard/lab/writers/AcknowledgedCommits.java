@@ -1,16 +1,14 @@
 package org.failoverdashboard.lab.writers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** The rows that were acknowledged to one client, in the order in which it learnt of it. */
 final class AcknowledgedCommits {
@@ -43,7 +41,8 @@ final class AcknowledgedCommits {
     long least = promised.stream().mapToLong(AcknowledgedCommit::id).min().getAsLong();
     Set<Long> kept = new HashSet<>();
     try (Connection connection = node.server().connect("app")) {
-Sql.each(connection, "SELECT id FROM ticks WHERE id >= ?", row -> kept.add(row.getLong(1)), least);
+      Sql.each(
+          connection, "SELECT id FROM ticks WHERE id >= ?", row -> kept.add(row.getLong(1)), least);
     }
     return promised.stream().filter(row -> !kept.contains(row.id())).toList();
   }

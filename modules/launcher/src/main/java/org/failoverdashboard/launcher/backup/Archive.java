@@ -1,6 +1,5 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /** A backup that somebody wants to restore. */
 final class Archive implements AutoCloseable {

@@ -1,10 +1,8 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
@@ -13,6 +11,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Writes a control database into a file, all of it as of one moment, while it is in use. */
 final class BackupWriter {
@@ -39,7 +38,10 @@ final class BackupWriter {
       ChainReport chain =
           StandaloneHistory.verify(
               control,
-              Sql.one(connection, "select coalesce(max(position), 0) from event", row -> row.getLong(1)));
+              Sql.one(
+                  connection,
+                  "select coalesce(max(position), 0) from event",
+                  row -> row.getLong(1)));
       Manifest manifest =
           new Manifest(
               Manifest.FORMAT,

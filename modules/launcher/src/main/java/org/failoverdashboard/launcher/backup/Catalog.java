@@ -1,9 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Which tables a control database has, asked over one connection. */
 final class Catalog {
@@ -99,6 +97,6 @@ final class Catalog {
   }
 
   private List<String> texts(String sql, Object... parameters) throws SQLException {
-      return Sql.list(connection, sql, row -> row.getString(1), parameters);
+    return Sql.list(connection, sql, row -> row.getString(1), parameters);
   }
 }

@@ -1,11 +1,9 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.io.IOException;
 import java.io.InputStream;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -16,6 +14,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;
@@ -109,7 +108,8 @@ final class Loader {
           LocalDate.parse(day, DateTimeFormatter.BASIC_ISO_DATE)
               .atStartOfDay(ZoneOffset.UTC)
               .toString();
-      Sql.execute(connection,
+      Sql.execute(
+          connection,
           "select make_sample_partitions('%s', '%s', '%s')".formatted(table.name(), begin, begin));
     }
   }
@@ -130,7 +130,8 @@ final class Loader {
   /** The next row gets the number after the greatest. */
   private static void numberOn(Connection connection, Manifest.Table table) throws SQLException {
     for (String column : new Catalog(connection).identities(table.name())) {
-      Sql.execute(connection,
+      Sql.execute(
+          connection,
           "select setval(pg_get_serial_sequence('%1$s', '%2$s'), greatest(max(%2$s), 1), max(%2$s) is not null) from %1$s"
               .formatted(ArchiveWriter.quoted(table.name()), column));
     }

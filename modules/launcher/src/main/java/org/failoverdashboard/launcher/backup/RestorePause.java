@@ -1,9 +1,6 @@
 package org.failoverdashboard.launcher.backup;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -16,6 +13,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -134,6 +132,6 @@ final class RestorePause implements Loader.Amendment {
 
   private static List<String> update(Connection connection, String sql, Object... values)
       throws SQLException {
-      return Sql.list(connection, sql, row -> row.getString(1), values);
+    return Sql.list(connection, sql, row -> row.getString(1), values);
   }
 }

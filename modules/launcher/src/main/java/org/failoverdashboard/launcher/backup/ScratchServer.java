@@ -17,7 +17,6 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** A PostgreSQL server of its own, thrown away afterwards, in which a backup is tried out. */
 final class ScratchServer {

@@ -1,14 +1,11 @@
 package org.failoverdashboard.failover.internal.moves;
 
-
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +29,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Moves of regions in the control database. */
@@ -411,7 +409,8 @@ public final class MoveStore {
       Object[] clusters = entry.homes().stream().map(home -> home.cluster().value()).toArray();
       Sql.update(connection, TAKE_OVER, connection.createArrayOf("uuid", clusters));
     }
-    Sql.update(connection,
+    Sql.update(
+        connection,
         INSERT,
         entry.id(),
         entry.kind().name(),
@@ -472,7 +471,8 @@ public final class MoveStore {
           }
           for (Row row : move.rows()) {
             boolean arrived = row.member().state() == State.MOVED;
-            Sql.update(connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
+            Sql.update(
+                connection, ARRIVED, arrived, move.move().id(), row.home().cluster().value());
           }
           if (!told.isEmpty()) {
             events.append(connection, told);
@@ -504,7 +504,9 @@ public final class MoveStore {
    * @return false when another try was begun before, or its home stands in a closed region
    */
   boolean again(Stored move, Row row) throws SQLException {
-    return Sql.update(database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt()) > 0;
+    return Sql.update(
+            database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
+        > 0;
   }
 
   /** Whether there was such a move to change; if so, that is told too, or nothing is changed. */
@@ -522,8 +524,9 @@ public final class MoveStore {
 
   /** The codes of all regions into which nothing is to be promoted. */
   Set<String> closed() throws SQLException {
-      String sql = "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
-      return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
+    String sql =
+        "select distinct unnest(regions) from region_move where kind = 'EVACUATE' and opened_at is null";
+    return new HashSet<>(Sql.list(database, sql, row -> row.getString(1)));
   }
 
   /**
@@ -578,13 +581,28 @@ public final class MoveStore {
 
   private static Map<UUID, List<Row>> rows(Connection connection, List<UUID> moves)
       throws SQLException {
-      Map<UUID, List<Row>> rows = new HashMap<>();
-      Sql.each(connection, MEMBERS, row -> rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>()).add(row(row)), connection.createArrayOf("uuid", moves.toArray()));
-      return rows;
-      }
-      
-      private static Row row(ResultSet row) throws SQLException {
-      return new Row(new Home(new ClusterId(row.getObject("id", UUID.class)), new NodeId(row.getObject("home", UUID.class))), row.getInt("attempt"), row.getBoolean("at_home"), row.getBoolean("lately"), row.getBoolean("hangs"), row.getBoolean("busy"), member(row));
+    Map<UUID, List<Row>> rows = new HashMap<>();
+    Sql.each(
+        connection,
+        MEMBERS,
+        row ->
+            rows.computeIfAbsent(row.getObject("move", UUID.class), _ -> new ArrayList<>())
+                .add(row(row)),
+        connection.createArrayOf("uuid", moves.toArray()));
+    return rows;
+  }
+
+  private static Row row(ResultSet row) throws SQLException {
+    return new Row(
+        new Home(
+            new ClusterId(row.getObject("id", UUID.class)),
+            new NodeId(row.getObject("home", UUID.class))),
+        row.getInt("attempt"),
+        row.getBoolean("at_home"),
+        row.getBoolean("lately"),
+        row.getBoolean("hangs"),
+        row.getBoolean("busy"),
+        member(row));
   }
 
   private static Member member(ResultSet row) throws SQLException {

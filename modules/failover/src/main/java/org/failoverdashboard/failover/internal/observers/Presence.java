@@ -1,18 +1,15 @@
 package org.failoverdashboard.failover.internal.observers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.failover.api.Observers;
 import org.failoverdashboard.failover.api.RunningObserver;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -99,18 +96,35 @@ public final class Presence implements Observers {
   /** Says that this observer runs, and reads who does. */
   void renew() throws SQLException {
     try (Connection connection = database.getConnection()) {
-      Sql.update(connection, SAY, REMEMBERED.toMillis(), name, run, REPLACED.toMillis(), run, name, region);
+      Sql.update(
+          connection,
+          SAY,
+          REMEMBERED.toMillis(),
+          name,
+          run,
+          REPLACED.toMillis(),
+          run,
+          name,
+          region);
       long asked = time.nanoTime();
-      last = new Reading(List.copyOf(Sql.list(connection, READ, this::observer, Lease.NAME)), asked);
+      last =
+          new Reading(List.copyOf(Sql.list(connection, READ, this::observer, Lease.NAME)), asked);
     }
   }
 
   /** Nobody has to wait for this observer to be missed. */
   void leave() throws SQLException {
-      Sql.update(database, "delete from observer where run = ?", run);
+    Sql.update(database, "delete from observer where run = ?", run);
   }
 
   private RunningObserver observer(ResultSet row) throws SQLException {
-      return new RunningObserver(row.getString(2), row.getObject(1, UUID.class), run.equals(row.getObject(1, UUID.class)), Sql.instant(row, "started_at"), Duration.ofMillis(row.getLong(4)), row.getBoolean(5), row.getString(6));
+    return new RunningObserver(
+        row.getString(2),
+        row.getObject(1, UUID.class),
+        run.equals(row.getObject(1, UUID.class)),
+        Sql.instant(row, "started_at"),
+        Duration.ofMillis(row.getLong(4)),
+        row.getBoolean(5),
+        row.getString(6));
   }
 }

@@ -1,14 +1,9 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +22,7 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Switchovers at a set time in the control database, whose clock says when it has come. */
@@ -221,7 +217,20 @@ public final class AppointmentStore {
   }
 
   private static void insert(Connection connection, Entry entry) throws SQLException {
-      Sql.update(connection, INSERT, entry.id(), entry.cluster().id().value(), entry.target() == null ? null : entry.target().value(), entry.reason(), entry.by().kind(), entry.by().name(), connection.createArrayOf("text", entry.responsible().toArray()), entry.beginsAt(), entry.endsAt(), entry.key(), entry.digest());
+    Sql.update(
+        connection,
+        INSERT,
+        entry.id(),
+        entry.cluster().id().value(),
+        entry.target() == null ? null : entry.target().value(),
+        entry.reason(),
+        entry.by().kind(),
+        entry.by().name(),
+        connection.createArrayOf("text", entry.responsible().toArray()),
+        entry.beginsAt(),
+        entry.endsAt(),
+        entry.key(),
+        entry.digest());
   }
 
   /**
@@ -237,14 +246,14 @@ public final class AppointmentStore {
 
   /** Ends one that was kept before the control database forgot it. */
   void keepAgain(UUID id) throws SQLException {
-      Sql.update(database, KEEP_AGAIN, id);
+    Sql.update(database, KEEP_AGAIN, id);
   }
 
   /** Those whose orders touched nothing, each once, and why. */
   Map<UUID, String> reopen() throws SQLException {
-      Map<UUID, String> reopened = new HashMap<>();
-      Sql.each(database, REOPEN, row -> reopened.put(row.getObject(1, UUID.class), row.getString(2)));
-      return reopened;
+    Map<UUID, String> reopened = new HashMap<>();
+    Sql.each(database, REOPEN, row -> reopened.put(row.getObject(1, UUID.class), row.getString(2)));
+    return reopened;
   }
 
   /** Whether it was still to come. */
@@ -275,7 +284,7 @@ public final class AppointmentStore {
    * @param which {@link #ALL}, {@link #ONE}, {@link #OPEN} or {@link #UNDONE}
    */
   List<Stored> read(String which, Object... parameters) throws SQLException {
-      return Sql.list(database, SELECT + which, AppointmentStore::stored, parameters);
+    return Sql.list(database, SELECT + which, AppointmentStore::stored, parameters);
   }
 
   private static Stored stored(ResultSet row) throws SQLException {

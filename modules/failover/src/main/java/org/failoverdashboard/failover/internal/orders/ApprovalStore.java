@@ -1,12 +1,7 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +14,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Records in the control database what second persons answered. */
 public final class ApprovalStore {
@@ -101,7 +97,9 @@ public final class ApprovalStore {
         connection -> {
           requireFree(connection, cluster);
           long expiry = OperationStore.EXPIRY.toMillis();
-requireOne(Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id));
+          requireOne(
+              Sql.update(
+                  connection, APPROVE, by, reason, risk.bytes(), risk.sentence(), expiry, id));
           events.append(connection, List.of(told));
           return id;
         });
@@ -126,7 +124,7 @@ requireOne(Sql.update(connection, APPROVE, by, reason, risk.bytes(), risk.senten
         database,
         connection -> {
           String outcome = "denied by " + by + ": " + reason;
-requireOne(Sql.update(connection, DENY, by, reason, outcome, id));
+          requireOne(Sql.update(connection, DENY, by, reason, outcome, id));
           events.append(connection, List.of(told));
           return id;
         });
@@ -141,8 +139,12 @@ requireOne(Sql.update(connection, DENY, by, reason, outcome, id));
     return ControlSql.transaction(
         database,
         connection -> {
-          List<Expired> expired = Sql.list(connection, EXPIRE, row -> new Expired(row.getObject(1, UUID.class), row.getString(2)));
-List<DomainEvent> told = expired.stream().map(telling).toList();
+          List<Expired> expired =
+              Sql.list(
+                  connection,
+                  EXPIRE,
+                  row -> new Expired(row.getObject(1, UUID.class), row.getString(2)));
+          List<DomainEvent> told = expired.stream().map(telling).toList();
           if (!told.isEmpty()) {
             events.append(connection, told);
           }

@@ -1,13 +1,9 @@
 package org.failoverdashboard.failover.internal.orders;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,6 +12,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.internal.ledger.OrderRows;
 import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads orders with what came of them: an order that was begun is the failover of its id. */
@@ -96,13 +93,26 @@ public final class OperationReader {
   }
 
   private List<Operation> read(String sql, Object... parameters) throws SQLException {
-      try (Connection connection = database.getConnection()) {
-      return Sql.list(connection, sql, row -> operation(row, steps(connection, row.getObject("id", UUID.class))), parameters);
-      }
+    try (Connection connection = database.getConnection()) {
+      return Sql.list(
+          connection,
+          sql,
+          row -> operation(row, steps(connection, row.getObject("id", UUID.class))),
+          parameters);
+    }
   }
 
   private static List<Operation.Step> steps(Connection connection, UUID id) throws SQLException {
-      return Sql.list(connection, STEPS, row -> new Operation.Step(row.getString(1), row.getString(2), row.getString(3), Sql.instant(row, "intended_at")), id);
+    return Sql.list(
+        connection,
+        STEPS,
+        row ->
+            new Operation.Step(
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                Sql.instant(row, "intended_at")),
+        id);
   }
 
   private static Operation operation(ResultSet row, List<Operation.Step> steps)

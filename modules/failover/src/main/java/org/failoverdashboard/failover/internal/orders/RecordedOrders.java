@@ -2,10 +2,6 @@ package org.failoverdashboard.failover.internal.orders;
 
 import static org.failoverdashboard.failover.internal.ledger.ControlSql.unavailable;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +23,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal.readiness;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -18,6 +17,7 @@ import org.failoverdashboard.failover.internal.ledger.ControlSql;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Which installation this is, where it has acted, and what it was ordered to take over. */
 public final class Titles {
@@ -122,7 +122,14 @@ public final class Titles {
     ControlSql.transaction(
         database,
         connection -> {
-          Sql.update(connection, TAKE, cluster.value(), taken, told.actor().kind(), told.actor().name(), told.reason());
+          Sql.update(
+              connection,
+              TAKE,
+              cluster.value(),
+              taken,
+              told.actor().kind(),
+              told.actor().name(),
+              told.reason());
           events.append(connection, List.of(told));
           return told;
         });

@@ -1,15 +1,12 @@
 package org.failoverdashboard.failover.internal.servers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** By which replication slot each node streams, or did when it answered last. */
 public final class SlotRows implements SlotKeeper.Notes {
@@ -28,13 +25,16 @@ public final class SlotRows implements SlotKeeper.Notes {
 
   @Override
   public Map<NodeId, String> read() throws SQLException {
-      Map<NodeId, String> known = new HashMap<>();
-      Sql.each(database, "select node_id, slot_name from node_slot", row -> known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
-      return known;
+    Map<NodeId, String> known = new HashMap<>();
+    Sql.each(
+        database,
+        "select node_id, slot_name from node_slot",
+        row -> known.put(new NodeId(row.getObject(1, UUID.class)), row.getString(2)));
+    return known;
   }
 
   @Override
   public void note(NodeId node, String slot) throws SQLException {
-      Sql.update(database, NOTE, slot, node.value());
+    Sql.update(database, NOTE, slot, node.value());
   }
 }

@@ -2,6 +2,7 @@ package org.failoverdashboard.history.api.incidents;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.regions.api.events.Actor;

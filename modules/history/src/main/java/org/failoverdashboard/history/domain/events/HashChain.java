@@ -1,16 +1,15 @@
 package org.failoverdashboard.history.domain.events;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -61,7 +61,8 @@ final class Outages {
     if (incident.rtoMs() != null) {
       return from.plusMillis(incident.rtoMs());
     }
-    return incident.reached(IncidentPhase.WRITABLE)
+    return incident
+        .reached(IncidentPhase.WRITABLE)
         .orElse(incident.endedAt() == null ? now : incident.endedAt());
   }
 

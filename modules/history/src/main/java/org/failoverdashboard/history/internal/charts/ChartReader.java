@@ -1,9 +1,6 @@
 package org.failoverdashboard.history.internal.charts;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +27,7 @@ import org.failoverdashboard.history.domain.charts.Marks;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -96,12 +94,18 @@ public final class ChartReader implements Charts {
             .mapToObj(day -> hour.minus(Duration.ofDays(day)).atOffset(ZoneOffset.UTC))
             .toArray();
     try (Connection connection = control.getConnection()) {
-Map<NodeId, Usual> usual = new HashMap<>();
-Sql.each(connection, USUAL, row -> usual.put(
-              new NodeId(row.getObject(1, UUID.class)),
-              new Usual(
-                  ofMillis(row.getDouble(2)),
-                  row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))), observer, connection.createArrayOf("timestamptz", hours));
+      Map<NodeId, Usual> usual = new HashMap<>();
+      Sql.each(
+          connection,
+          USUAL,
+          row ->
+              usual.put(
+                  new NodeId(row.getObject(1, UUID.class)),
+                  new Usual(
+                      ofMillis(row.getDouble(2)),
+                      row.getObject(3) == null ? null : ofMillis(row.getDouble(3)))),
+          observer,
+          connection.createArrayOf("timestamptz", hours));
       return usual;
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
@@ -160,7 +164,19 @@ Sql.each(connection, USUAL, row -> usual.put(
          where series.node_id = ? and (?::text is null or series.observer = ?)
          order by series.observer = ? desc, series.id desc limit 1\
         """;
-    return Optional.ofNullable(Sql.first(connection, sql, row -> new Series(row.getInt(1), row.getString(2), levels.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))), node.value(), wanted, wanted, observer));
+    return Optional.ofNullable(
+        Sql.first(
+            connection,
+            sql,
+            row ->
+                new Series(
+                    row.getInt(1),
+                    row.getString(2),
+                    levels.orLonger(row.getInt(3), row.getInt(4), row.getInt(5))),
+            node.value(),
+            wanted,
+            wanted,
+            observer));
   }
 
   private static List<Point> points(

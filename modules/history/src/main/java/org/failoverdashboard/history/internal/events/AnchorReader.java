@@ -1,17 +1,14 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Reads where the chains of streams begin whose first events were let go, and whether that is what
@@ -50,30 +47,40 @@ final class AnchorReader {
 
   /** Whether this store's version knows of retention at all. */
   boolean exist() throws SQLException {
-      return Sql.one(control, "select to_regclass('event_anchor') is not null", row -> row.getBoolean(1));
+    return Sql.one(
+        control, "select to_regclass('event_anchor') is not null", row -> row.getBoolean(1));
   }
 
   List<Anchor> all() throws SQLException {
-      return Sql.list(control, "select * from event_anchor order by stream", AnchorReader::anchor);
+    return Sql.list(control, "select * from event_anchor order by stream", AnchorReader::anchor);
   }
 
   Optional<Anchor> of(String stream) throws SQLException {
-      String sql = "select * from event_anchor where stream = ?";
-      return Sql.list(control, sql, AnchorReader::anchor, stream).stream().findFirst();
+    String sql = "select * from event_anchor where stream = ?";
+    return Sql.list(control, sql, AnchorReader::anchor, stream).stream().findFirst();
   }
 
   /** Those of which something else was told, or nothing, and those that are missing. */
   List<Broken> untold() throws SQLException {
-      return Sql.list(control, UNTOLD, AnchorReader::broken);
-      }
-      
-      private static Broken broken(ResultSet row) throws SQLException {
-      long told = row.getLong("told_version");
-      return new Broken(row.getLong("position"), row.getString("stream"), row.getLong("version"), null, "The events of stream %s before this one are gone, and the record of retention says %s.".formatted(row.getString("stream"), told == 0 ? "nothing of it" : "that they went up to version " + told));
+    return Sql.list(control, UNTOLD, AnchorReader::broken);
+  }
+
+  private static Broken broken(ResultSet row) throws SQLException {
+    long told = row.getLong("told_version");
+    return new Broken(
+        row.getLong("position"),
+        row.getString("stream"),
+        row.getLong("version"),
+        null,
+        "The events of stream %s before this one are gone, and the record of retention says %s."
+            .formatted(
+                row.getString("stream"),
+                told == 0 ? "nothing of it" : "that they went up to version " + told));
   }
 
   private static Anchor anchor(ResultSet row) throws SQLException {
-      String hash = HexFormat.of().formatHex(row.getBytes("hash"));
-      return new Anchor(row.getString("stream"), new Link(row.getLong("version"), hash), row.getLong("position"));
+    String hash = HexFormat.of().formatHex(row.getBytes("hash"));
+    return new Anchor(
+        row.getString("stream"), new Link(row.getLong("version"), hash), row.getLong("position"));
   }
 }

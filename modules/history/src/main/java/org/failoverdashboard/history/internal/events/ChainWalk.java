@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.regions.api.secrets.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.sql.SQLException;
@@ -19,6 +18,7 @@ import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.AnchorReader.Anchor;
+import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**

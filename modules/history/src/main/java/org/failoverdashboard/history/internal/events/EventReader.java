@@ -1,15 +1,8 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +11,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */
@@ -144,12 +138,12 @@ public final class EventReader {
 
   /** The names of all streams, in an order that no server's collation changes. */
   List<String> streams() throws SQLException {
-      return Sql.list(control, STREAMS, row -> row.getString(1)).stream().sorted().toList();
+    return Sql.list(control, STREAMS, row -> row.getString(1)).stream().sorted().toList();
   }
 
   /** The place of the newest event; 0 in an empty store. */
   long newestPosition() throws SQLException {
-      return Sql.one(control, "select coalesce(max(position), 0) from event", row -> row.getLong(1));
+    return Sql.one(control, "select coalesce(max(position), 0) from event", row -> row.getLong(1));
   }
 
   /** All of an incident, oldest first. */
@@ -318,7 +312,7 @@ public final class EventReader {
   }
 
   public List<StoredEvent> read(String sql, @Nullable Object... parameters) throws SQLException {
-      return Sql.list(control, sql, EventReader::event, parameters);
+    return Sql.list(control, sql, EventReader::event, parameters);
   }
 
   public static StoredEvent event(ResultSet row) throws SQLException {

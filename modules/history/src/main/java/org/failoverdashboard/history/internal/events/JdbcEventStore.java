@@ -1,13 +1,9 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -17,6 +13,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -140,12 +137,16 @@ public final class JdbcEventStore implements EventStore {
    */
   private List<DomainEvent> ends(
       Connection connection, String sql, IncidentPhase phase, String reason) throws SQLException {
-    return Sql.list(connection, sql, row -> {
-UUID incident = row.getObject(1, UUID.class);
-OffsetDateTime at = row.getObject(3, OffsetDateTime.class);
-Instant ended = at == null ? time.now() : at.toInstant();
-String type = IncidentProjection.type(phase);
-return new DomainEvent(ids.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
-});
+    return Sql.list(
+        connection,
+        sql,
+        row -> {
+          UUID incident = row.getObject(1, UUID.class);
+          OffsetDateTime at = row.getObject(3, OffsetDateTime.class);
+          Instant ended = at == null ? time.now() : at.toInstant();
+          String type = IncidentProjection.type(phase);
+          return new DomainEvent(
+              ids.next(), row.getString(2), type, ended, by, incident, reason, Map.of());
+        });
   }
 }

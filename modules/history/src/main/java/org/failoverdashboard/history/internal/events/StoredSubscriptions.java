@@ -1,9 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -12,6 +9,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Subscriptions as rows of the control database.
@@ -68,9 +66,9 @@ public final class StoredSubscriptions implements Subscriptions {
   }
 
   private static OptionalLong hold(Connection connection, String name) throws SQLException {
-      Sql.update(connection, BEGIN, name);
-      Long position = Sql.first(connection, HOLD, row -> row.getLong(1), name);
-      return position == null ? OptionalLong.empty() : OptionalLong.of(position);
+    Sql.update(connection, BEGIN, name);
+    Long position = Sql.first(connection, HOLD, row -> row.getLong(1), name);
+    return position == null ? OptionalLong.empty() : OptionalLong.of(position);
   }
 
   private int deliver(
@@ -89,6 +87,6 @@ public final class StoredSubscriptions implements Subscriptions {
   }
 
   private static void move(Connection connection, String name, long position) throws SQLException {
-      Sql.update(connection, "update subscription set position = ? where name = ?", position, name);
+    Sql.update(connection, "update subscription set position = ? where name = ?", position, name);
   }
 }

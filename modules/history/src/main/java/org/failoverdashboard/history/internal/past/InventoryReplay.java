@@ -1,6 +1,5 @@
 package org.failoverdashboard.history.internal.past;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -15,6 +14,7 @@ import org.failoverdashboard.history.domain.past.InventoryStates;
 import org.failoverdashboard.history.domain.past.KeptState;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Makes the inventory anew from events alone, and holds it against its tables. */
 public final class InventoryReplay {
@@ -93,8 +93,9 @@ public final class InventoryReplay {
   }
 
   private static InventoryStates stored(Connection connection) throws SQLException {
-      InventoryStates stored = new InventoryStates();
-      Sql.each(connection, TABLES, row -> stored.put(row.getString("stream"), row.getString("state")));
-      return stored;
+    InventoryStates stored = new InventoryStates();
+    Sql.each(
+        connection, TABLES, row -> stored.put(row.getString("stream"), row.getString("state")));
+    return stored;
   }
 }

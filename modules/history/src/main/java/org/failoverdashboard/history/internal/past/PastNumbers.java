@@ -1,9 +1,7 @@
 package org.failoverdashboard.history.internal.past;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +20,7 @@ import org.failoverdashboard.history.api.past.PastNode.Numbers;
 import org.failoverdashboard.history.domain.charts.Levels;
 import org.failoverdashboard.history.domain.past.PastProjection;
 import org.failoverdashboard.history.domain.past.PastProjection.Series;
-import org.failoverdashboard.history.internal.samples.SamplePartitions;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what samples say of nodes at a moment, in the finest level that reaches back so far. */
@@ -66,24 +64,33 @@ public final class PastNumbers {
   /** By observer and node; where there is nothing close enough there is no entry. */
   Map<Series, Numbers> at(Collection<PastCluster> clusters, Instant at, Instant now)
       throws SQLException {
-      SampleLevel level = level(at, now);
-      Map<Series, Numbers> numbers = new HashMap<>();
-      try (Connection connection = control.getConnection()) {
-      Sql.each(connection, sql(level), row -> numbers.put(new Series(row.getString("observer"), row.getString("node_id")), read(row)), after(level, at), at, connection.createArrayOf("uuid", nodes(clusters)));
-      }
-      return numbers;
+    SampleLevel level = level(at, now);
+    Map<Series, Numbers> numbers = new HashMap<>();
+    try (Connection connection = control.getConnection()) {
+      Sql.each(
+          connection,
+          sql(level),
+          row ->
+              numbers.put(
+                  new Series(row.getString("observer"), row.getString("node_id")), read(row)),
+          after(level, at),
+          at,
+          connection.createArrayOf("uuid", nodes(clusters)));
+    }
+    return numbers;
   }
 
   /** Who took samples of nodes of these clusters between two moments. */
   Set<String> watching(Collection<PastCluster> clusters, Instant from, Instant to, Instant now)
       throws SQLException {
-      SampleLevel level = level(from, now);
-      Instant after = level == SampleLevel.RAW ? from : after(level, from);
-      String sql = WATCHING.replace("{level}", level.table());
-      try (Connection connection = control.getConnection()) {
+    SampleLevel level = level(from, now);
+    Instant after = level == SampleLevel.RAW ? from : after(level, from);
+    String sql = WATCHING.replace("{level}", level.table());
+    try (Connection connection = control.getConnection()) {
       Array nodes = connection.createArrayOf("uuid", nodes(clusters));
-      return new HashSet<>(Sql.list(connection, sql, row -> row.getString("observer"), nodes, after, to));
-      }
+      return new HashSet<>(
+          Sql.list(connection, sql, row -> row.getString("observer"), nodes, after, to));
+    }
   }
 
   private static UUID[] nodes(Collection<PastCluster> clusters) {

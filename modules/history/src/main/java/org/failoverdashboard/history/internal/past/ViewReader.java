@@ -1,13 +1,7 @@
 package org.failoverdashboard.history.internal.past;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +9,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.EventReader;
-import org.failoverdashboard.history.internal.samples.SamplePartitions;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the views that were recorded of clusters, by the index made for them. */
@@ -81,20 +75,21 @@ public final class ViewReader {
   /** The views of one observer between two moments, oldest first. */
   List<StoredEvent> between(String stream, String observer, Instant from, Instant to, int limit)
       throws SQLException {
-    return read(
-        sql(BETWEEN, "true"),
-        stream,
-        observer,
-        from,
-        to,
-        limit);
+    return read(sql(BETWEEN, "true"), stream, observer, from, to, limit);
   }
 
   /** How many changes each observer saw between two moments, of all that ever had a view. */
   Map<String, Long> changes(String stream, Instant from, Instant to) throws SQLException {
-      Map<String, Long> changes = new HashMap<>();
-      Sql.each(control, sql(SERIES + CHANGES, "stream = ?"), row -> changes.put(row.getString("actor_name"), row.getLong("changes")), stream, stream, from, to);
-      return changes;
+    Map<String, Long> changes = new HashMap<>();
+    Sql.each(
+        control,
+        sql(SERIES + CHANGES, "stream = ?"),
+        row -> changes.put(row.getString("actor_name"), row.getLong("changes")),
+        stream,
+        stream,
+        from,
+        to);
+    return changes;
   }
 
   /** What the leader decided about a cluster in trouble between two moments, oldest first. */
@@ -122,8 +117,8 @@ public final class ViewReader {
   }
 
   private Instant cut() throws SQLException {
-      String sql = "select coalesce(max(cut), 'epoch') from event_keeping";
-      return Sql.one(control, sql, row -> Sql.instant(row, "coalesce"));
+    String sql = "select coalesce(max(cut), 'epoch') from event_keeping";
+    return Sql.one(control, sql, row -> Sql.instant(row, "coalesce"));
   }
 
   /** Of events of a type the last at or before the moment, of each stream. */
@@ -154,6 +149,6 @@ public final class ViewReader {
   }
 
   private List<StoredEvent> read(String sql, Object... parameters) throws SQLException {
-      return Sql.list(control, sql, EventReader::event, parameters);
+    return Sql.list(control, sql, EventReader::event, parameters);
   }
 }

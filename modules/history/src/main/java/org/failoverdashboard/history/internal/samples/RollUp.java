@@ -1,17 +1,14 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Adds samples up over minutes and hours, exactly: both are made from raw samples.
@@ -83,8 +80,8 @@ public final class RollUp {
         Optional<Instant> due = claim(connection, level);
         if (due.isPresent()) {
           Instant at = due.get();
-SamplePartitions.make(connection, level, at, at);
-Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
+          SamplePartitions.make(connection, level, at, at);
+          Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()));
         }
         connection.commit();
         return due.isPresent();
@@ -107,8 +104,9 @@ Sql.call(connection, SUM.formatted(level.table()), at, at, at.plus(level.width()
         """
             .formatted(GRACE);
     String name = level == SampleLevel.HOUR ? "hour" : "minute";
-String width = level.width().toSeconds() + " seconds";
-return Optional.ofNullable(Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
+    String width = level.width().toSeconds() + " seconds";
+    return Optional.ofNullable(
+        Sql.first(connection, sql, row -> Sql.instant(row, "at"), name, width));
   }
 
   private static String each(String sqlOfMetric) {

@@ -1,19 +1,16 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Makes the partitions of samples ahead of time and drops the old ones, by functions of the
@@ -38,13 +35,13 @@ public final class SamplePartitions {
 
   public static void make(Connection connection, SampleLevel level, Instant from, Instant to)
       throws SQLException {
-      Sql.call(connection, "select make_sample_partitions(?, ?, ?)", level.table(), from, to);
+    Sql.call(connection, "select make_sample_partitions(?, ?, ?)", level.table(), from, to);
   }
 
   /** Drops those whose every row lies before the moment; their names. */
   List<String> drop(SampleLevel level, Instant before) throws SQLException {
-      String sql = "select * from drop_sample_partitions(?, ?)";
-      return Sql.list(control, sql, row -> row.getString(1), level.table(), before);
+    String sql = "select * from drop_sample_partitions(?, ?)";
+    return Sql.list(control, sql, row -> row.getString(1), level.table(), before);
   }
 
   /** A statement that makes what these samples need. */

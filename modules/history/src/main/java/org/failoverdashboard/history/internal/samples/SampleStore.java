@@ -1,17 +1,12 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.regions.api.postgres.Sql;
-import java.sql.Array;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.sql.Array;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -23,7 +18,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -113,8 +110,18 @@ public final class SampleStore {
       return;
     }
     Array nodes = connection.createArrayOf("uuid", unknown);
-Sql.call(connection, "insert into sample_series (node_id, observer)" + " select node, ? from unnest(?) node on conflict do nothing", observer, nodes);
-Sql.each(connection, "select node_id, id from sample_series where observer = ? and node_id = any (?)", row -> series.put(new NodeId(row.getObject(1, UUID.class)), row.getInt(2)), observer, nodes);
+    Sql.call(
+        connection,
+        "insert into sample_series (node_id, observer)"
+            + " select node, ? from unnest(?) node on conflict do nothing",
+        observer,
+        nodes);
+    Sql.each(
+        connection,
+        "select node_id, id from sample_series where observer = ? and node_id = any (?)",
+        row -> series.put(new NodeId(row.getObject(1, UUID.class)), row.getInt(2)),
+        observer,
+        nodes);
   }
 
   private static void markDue(Connection connection, List<Sample> samples) throws SQLException {
@@ -123,7 +130,7 @@ Sql.each(connection, "select node_id, id from sample_series where observer = ? a
     Object[] marks =
         minutes.stream().map(minute -> OffsetDateTime.ofInstant(minute, ZoneOffset.UTC)).toArray();
     Array due = connection.createArrayOf("timestamptz", marks);
-Sql.call(connection, DUE, due, due);
+    Sql.call(connection, DUE, due, due);
   }
 
   /** Samples as lines of COPY's text format (PostgreSQL manual, COPY). */

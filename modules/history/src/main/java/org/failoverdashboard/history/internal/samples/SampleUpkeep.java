@@ -1,15 +1,10 @@
 package org.failoverdashboard.history.internal.samples;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,6 +13,7 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.history.domain.charts.Levels;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -86,8 +82,8 @@ public final class SampleUpkeep {
 
   /** Those that somebody still has to end, also where memory reaches not so far back. */
   private Stream<Instant> toldOpen() throws SQLException {
-      String sql = "select min(told_at) from open_incident";
-      return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
+    String sql = "select min(told_at) from open_incident";
+    return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
   }
 
   private static Duration ahead(SampleLevel level) {

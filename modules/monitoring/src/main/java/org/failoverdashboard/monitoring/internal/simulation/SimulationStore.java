@@ -1,16 +1,11 @@
 package org.failoverdashboard.monitoring.internal.simulation;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,6 +15,7 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationTarget;
 import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
 import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /** Simulations in the control database, which knows for all observers what runs. */
 final class SimulationStore {
@@ -108,7 +104,7 @@ final class SimulationStore {
   }
 
   private List<Simulation> ask(String sql, Object... parameters) throws SQLException {
-      return Sql.list(database, sql, SimulationStore::read, parameters);
+    return Sql.list(database, sql, SimulationStore::read, parameters);
   }
 
   private static Simulation read(ResultSet row) throws SQLException {

@@ -14,8 +14,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement from its text to its rows. Parameters stand for its question marks in their order;
- * an {@link Instant} may be among them. Given a data source, it has a connection of its own.
+ * A statement from its text to its rows. Parameters stand for its question marks in their order; an
+ * {@link Instant} may be among them. Given a data source, it has a connection of its own.
  */
 public final class Sql {
   private Sql() {}
@@ -48,7 +48,8 @@ public final class Sql {
   }
 
   /** For what it does, whatever it answers. */
-  public static void call(Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
+  public static void call(Connection connection, String sql, @Nullable Object... parameters)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       statement.execute();
@@ -56,20 +57,24 @@ public final class Sql {
   }
 
   /** How many rows it changed. */
-  public static int update(Connection connection, String sql, @Nullable Object... parameters) throws SQLException {
+  public static int update(Connection connection, String sql, @Nullable Object... parameters)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       return statement.executeUpdate();
     }
   }
 
-  public static int update(DataSource source, String sql, @Nullable Object... parameters) throws SQLException {
+  public static int update(DataSource source, String sql, @Nullable Object... parameters)
+      throws SQLException {
     try (Connection connection = source.getConnection()) {
       return update(connection, sql, parameters);
     }
   }
 
-  public static void each(Connection connection, String sql, Taker taker, @Nullable Object... parameters) throws SQLException {
+  public static void each(
+      Connection connection, String sql, Taker taker, @Nullable Object... parameters)
+      throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       bind(statement, parameters);
       try (ResultSet row = statement.executeQuery()) {
@@ -80,32 +85,42 @@ public final class Sql {
     }
   }
 
-  public static void each(DataSource source, String sql, Taker taker, @Nullable Object... parameters) throws SQLException {
+  public static void each(
+      DataSource source, String sql, Taker taker, @Nullable Object... parameters)
+      throws SQLException {
     try (Connection connection = source.getConnection()) {
       each(connection, sql, taker, parameters);
     }
   }
 
-  public static <T> List<T> list(Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters) throws SQLException {
+  public static <T> List<T> list(
+      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws SQLException {
     List<T> all = new ArrayList<>();
     each(connection, sql, row -> all.add(reading.from(row)), parameters);
     return all;
   }
 
-  public static <T> List<T> list(DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters) throws SQLException {
+  public static <T> List<T> list(
+      DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws SQLException {
     try (Connection connection = source.getConnection()) {
       return list(connection, sql, reading, parameters);
     }
   }
 
   /** The first row; null when there is none. */
-  public static <T> @Nullable T first(Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters) throws SQLException {
+  public static <T> @Nullable T first(
+      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws SQLException {
     List<T> all = list(connection, sql, reading, parameters);
     return all.isEmpty() ? null : all.getFirst();
   }
 
   /** Of a question that always has a row for its answer. */
-  public static <T> T one(Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters) throws SQLException {
+  public static <T> T one(
+      Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws SQLException {
     List<T> all = list(connection, sql, reading, parameters);
     if (all.isEmpty()) {
       throw new SQLException("no row answers: " + sql);
@@ -113,16 +128,20 @@ public final class Sql {
     return all.getFirst();
   }
 
-  public static <T> T one(DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters) throws SQLException {
+  public static <T> T one(
+      DataSource source, String sql, Reading<T> reading, @Nullable Object... parameters)
+      throws SQLException {
     try (Connection connection = source.getConnection()) {
       return one(connection, sql, reading, parameters);
     }
   }
 
-  public static void bind(PreparedStatement statement, @Nullable Object... parameters) throws SQLException {
+  public static void bind(PreparedStatement statement, @Nullable Object... parameters)
+      throws SQLException {
     for (int i = 0; i < parameters.length; i++) {
       Object parameter = parameters[i];
-      statement.setObject(i + 1, parameter instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : parameter);
+      statement.setObject(
+          i + 1, parameter instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : parameter);
     }
   }
 

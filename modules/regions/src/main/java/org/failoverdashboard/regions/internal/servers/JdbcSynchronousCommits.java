@@ -2,14 +2,11 @@ package org.failoverdashboard.regions.internal.servers;
 
 import static java.util.Objects.requireNonNullElse;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import jakarta.annotation.Resource;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.inject.Inject;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +30,7 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.QuorumList;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.postgres.SynchronousCommits;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
@@ -218,7 +216,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
   }
 
   private static int streaming(Connection server, String[] names) throws SQLException {
-      return Sql.one(server, STREAMING, row -> row.getInt(1), server.createArrayOf("text", names));
+    return Sql.one(server, STREAMING, row -> row.getInt(1), server.createArrayOf("text", names));
   }
 
   /** Looks once more before: it may have become an old primary, which is fenced by that setting. */

@@ -1,18 +1,16 @@
 package org.failoverdashboard.regions.internal.servers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.internal.Causes;
 import org.jspecify.annotations.Nullable;
 
@@ -42,24 +40,26 @@ record ReplacedSettings(DataSource control) {
   }
 
   void keep(ClusterId cluster, Before before) {
-      String servers = written(before.servers());
-      run(connection -> Sql.update(connection, KEEP, cluster.value(), before.maxLossBytes(), servers));
+    String servers = written(before.servers());
+    run(connection ->
+        Sql.update(connection, KEEP, cluster.value(), before.maxLossBytes(), servers));
   }
 
   Optional<Before> of(ClusterId cluster) {
-      String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
-      Sql.Reading<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
-      return run(connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
+    String sql = "select max_loss_bytes, servers from replaced_settings where cluster_id = ?";
+    Sql.Reading<Before> before = row -> new Before(row.getLong(1), read(row.getString(2)));
+    return run(
+        connection -> Optional.ofNullable(Sql.first(connection, sql, before, cluster.value())));
   }
 
   void forget(ClusterId cluster) {
-      String sql = "delete from replaced_settings where cluster_id = ?";
-      run(connection -> Sql.update(connection, sql, cluster.value()));
+    String sql = "delete from replaced_settings where cluster_id = ?";
+    run(connection -> Sql.update(connection, sql, cluster.value()));
   }
 
   private <T> T run(Work<T> work) {
-try (Connection connection = control.getConnection()) {
-return work.on(connection);
+    try (Connection connection = control.getConnection()) {
+      return work.on(connection);
     } catch (SQLException failure) {
       throw new ControlDatabaseException(
           "The control database did not answer: " + Causes.rootMessage(failure), failure);

@@ -1,14 +1,13 @@
 package org.failoverdashboard.regions.internal.servers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.domain.ServerFacts;
 import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ final class ServerQuestions {
   }
 
   private static List<Standby> standbys(Connection connection) throws SQLException {
-      return Sql.list(connection, STANDBYS, row -> new Standby(row.getString(1), row.getString(2)));
+    return Sql.list(connection, STANDBYS, row -> new Standby(row.getString(1), row.getString(2)));
   }
 
   private static @Nullable HostPort sender(@Nullable String host, int port) {

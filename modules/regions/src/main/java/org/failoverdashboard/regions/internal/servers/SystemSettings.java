@@ -1,14 +1,13 @@
 package org.failoverdashboard.regions.internal.servers;
 
-import org.failoverdashboard.regions.api.postgres.Sql;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Locale;
 import java.util.Set;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
@@ -95,6 +94,6 @@ final class SystemSettings {
 
   private static @Nullable String first(Connection server, String question, String name)
       throws SQLException {
-      return Sql.first(server, question, row -> row.getString(1), name);
+    return Sql.first(server, question, row -> row.getString(1), name);
   }
 }
