@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
+import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * The embedded control database and its two roles: one owns all that is in it, the program works
@@ -35,10 +36,9 @@ final class ControlRoles {
           return;
         }
       }
-      try (Connection connection = server.connect(DATABASE);
-          Statement statement = connection.createStatement()) {
+      try (Connection connection = server.connect(DATABASE)) {
         // Also what was restored, or left by a start that was killed in between.
-        statement.execute("REASSIGN OWNED BY " + DAILY + " TO " + OWNER);
+        Sql.execute(connection, "REASSIGN OWNED BY " + DAILY + " TO " + OWNER);
       }
     } catch (SQLException e) {
       throw new EmbeddedServerException(

@@ -3,7 +3,6 @@ package org.failoverdashboard.bench.servers;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Real PostgreSQL servers, which take their part of this machine. */
@@ -30,11 +30,12 @@ final class RealServers implements NodeServers {
 
     @Override
     public void readOnly(boolean on) {
-      try (Connection connection = server.connect("postgres");
-          Statement statement = connection.createStatement()) {
-        statement.execute("SET default_transaction_read_only = off");
-        statement.execute("ALTER SYSTEM SET default_transaction_read_only = " + on);
-        statement.execute("SELECT pg_reload_conf()");
+      try (Connection connection = server.connect("postgres")) {
+        Sql.execute(
+            connection,
+            "SET default_transaction_read_only = off",
+            "ALTER SYSTEM SET default_transaction_read_only = " + on,
+            "SELECT pg_reload_conf()");
       } catch (SQLException e) {
         throw new LauncherException("Cannot change a server: " + e.getMessage(), e);
       }

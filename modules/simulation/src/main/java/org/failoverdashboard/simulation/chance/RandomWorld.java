@@ -183,18 +183,11 @@ public final class RandomWorld {
   public static final class FailedWorld extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final long seed;
-
     FailedWorld(long seed, String trace, Throwable cause) {
       super(
           "%s%n%nThe world of seed %d, again: -Dsimulation.seed=%d%n%s"
               .formatted(cause.getMessage(), seed, seed, trace),
           cause);
-      this.seed = seed;
-    }
-
-    public long seed() {
-      return seed;
     }
   }
 }

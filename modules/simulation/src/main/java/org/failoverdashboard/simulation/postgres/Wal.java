@@ -33,10 +33,6 @@ final class Wal {
     return new Lsn(BEGINNING + size * ROW_BYTES);
   }
 
-  Row get(int index) {
-    return rows.get(index);
-  }
-
   void append(Row row) {
     rows.add(row);
   }

@@ -65,10 +65,6 @@ public final class World
   private boolean rejoins = true;
   private boolean ordering;
 
-  public World(WorldSpec spec) {
-    this(spec, Sabotage.NONE);
-  }
-
   /**
    * @param sabotage a guard of the program that is missing there
    */

@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashSet;
 import java.util.Set;
 import javax.sql.DataSource;
@@ -64,9 +63,9 @@ public final class InventoryReplay {
   public InventoryProof compare() throws SQLException {
     try (Connection connection = control.getConnection()) {
       connection.setAutoCommit(false);
-      try (Statement statement = connection.createStatement()) {
+      try {
         // Of this transaction: a pooler gives the next one another session.
-        statement.execute("set transaction isolation level repeatable read");
+        Sql.execute(connection, "set transaction isolation level repeatable read");
         return told(connection).compare(stored(connection));
       } finally {
         connection.rollback();
