@@ -105,6 +105,23 @@ public final class TestCluster {
     return healthy().refuses("alpha").receivesNothing("beta", 1000).receivesNothing("gamma", 1000);
   }
 
+  /** The same, where commits waited for these standbys. */
+  public static TestCluster dead(String synchronous) {
+    return new TestCluster()
+        .synchronous(synchronous)
+        .writes("alpha", 1000)
+        .streams("beta", 1000)
+        .streams("gamma", 1000)
+        .refuses("alpha")
+        .receivesNothing("beta", 1000)
+        .receivesNothing("gamma", 1000);
+  }
+
+  /** Whoever cut beta is gone, and what it recorded as well. */
+  public static TestCluster leftCut() {
+    return healthy().refusesForLong("alpha").cut("beta", 1000);
+  }
+
   /** One more node, of which nothing is known yet. */
   public TestCluster joined(String name) {
     nodes.put(name, newNode(name));

@@ -36,14 +36,10 @@ class ObstaclesTest {
                 .refusesForLong("alpha")
                 .streams("beta", 1000)
                 .streams("gamma", 1000)),
-        Arguments.of("left-cut", "not-proved", leftCut().cut("gamma", 1000)),
-        Arguments.of("left-cut-in-part", "not-proved", leftCut().refuses("gamma")),
+        Arguments.of("left-cut", "not-proved", TestCluster.leftCut().cut("gamma", 1000)),
+        Arguments.of("left-cut-in-part", "not-proved", TestCluster.leftCut().refuses("gamma")),
         Arguments.of(
             "no-primary", "not-proved", TestCluster.healthy().receivesNothing("alpha", 1000)));
-  }
-
-  private static TestCluster leftCut() {
-    return TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000);
   }
 
   /** Also where a rule itself forbids it, and no guard does. */

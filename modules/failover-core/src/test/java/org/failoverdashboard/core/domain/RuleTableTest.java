@@ -146,13 +146,17 @@ final class RuleTableTest {
             "primary-suspected",
             Outcome.ASK_WITNESSES,
             TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST)),
-        Arguments.of("left-cut", Outcome.ASK_WITNESSES, leftCut().cut("gamma", 1000)),
-        Arguments.of("left-cut-in-part", Outcome.REFUSE, leftCut().refuses("gamma")),
+        Arguments.of("left-cut", Outcome.ASK_WITNESSES, TestCluster.leftCut().cut("gamma", 1000)),
+        Arguments.of("left-cut-in-part", Outcome.REFUSE, TestCluster.leftCut().refuses("gamma")),
         Arguments.of(
-            "left-cut-in-part", Outcome.REFUSE, leftCut().cut("gamma", 1000).maintenance("gamma")),
+            "left-cut-in-part",
+            Outcome.REFUSE,
+            TestCluster.leftCut().cut("gamma", 1000).maintenance("gamma")),
         Arguments.of(
-            "primary-suspected", Outcome.ASK_WITNESSES, leftCut().cut("gamma", 1000).paused()),
-        Arguments.of("failover-running", Outcome.WATCH, leftCut().failoverRunning()),
+            "primary-suspected",
+            Outcome.ASK_WITNESSES,
+            TestCluster.leftCut().cut("gamma", 1000).paused()),
+        Arguments.of("failover-running", Outcome.WATCH, TestCluster.leftCut().failoverRunning()),
         Arguments.of("takes-writes", Outcome.REFUSE, TestCluster.healthy().ordered()),
         Arguments.of(
             "takes-writes", Outcome.REFUSE, TestCluster.healthy().refuses("gamma").ordered()),
@@ -293,11 +297,6 @@ final class RuleTableTest {
     assertThat(rule(cluster)).isEqualTo("stray-primary");
 
     assertThat(rule(cluster.unfenced("alpha"))).isEqualTo("primary-dead");
-  }
-
-  /** Whoever cut beta is gone, and what it recorded as well. */
-  private static TestCluster leftCut() {
-    return TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000);
   }
 
   @ParameterizedTest(name = "{0}")

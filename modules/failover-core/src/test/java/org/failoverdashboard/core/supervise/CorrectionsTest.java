@@ -133,14 +133,7 @@ class CorrectionsTest {
   void aPrimaryThatNothingShowsToBeQuiescedByThisInstallationIsLeftToTheOther()
       throws InterruptedException {
     quiesced();
-    ClusterSupervisor holdsNothing =
-        new ClusterSupervisor(
-            room.seen.cluster().id(),
-            room.means(),
-            room.situation(),
-            new HoldsNothing(),
-            ClusterSupervisor.DecisionListener.UNHEARD,
-            FakeRoom.NO_BELL);
+    ClusterSupervisor holdsNothing = room.supervisor(new HoldsNothing());
 
     holdsNothing.consider();
     assertThat(room.records.log).isEmpty();

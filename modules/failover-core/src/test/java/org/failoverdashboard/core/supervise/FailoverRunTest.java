@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.UUID;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
@@ -240,15 +238,7 @@ class FailoverRunTest {
   private void orderSwitchover() {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
-    supervisor.carryOut(
-        new PlacedOrder(
-            new UUID(0, 7),
-            room.seen.cluster().id(),
-            PlacedOrder.Kind.SWITCHOVER,
-            room.seen.node("gamma").id(),
-            Set.of(),
-            Actor.person("admin"),
-            "because"));
+    supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "gamma", "because"));
   }
 
   private void assertTriedAgainAfter(Duration pause) throws InterruptedException {

@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
@@ -29,6 +33,7 @@ import org.failoverdashboard.monitoring.domain.Diagnoser;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
@@ -109,11 +114,23 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   }
 
   ClusterSupervisor supervisor(Situation situation) {
+    return supervisor(means(), situation, Preflight.NONE);
+  }
+
+  public ClusterSupervisor supervisor(Preflight preflight) {
+    return supervisor(means(), situation(), preflight);
+  }
+
+  public ClusterSupervisor supervisor(Means means) {
+    return supervisor(means, situation(), Preflight.NONE);
+  }
+
+  private ClusterSupervisor supervisor(Means means, Situation situation, Preflight preflight) {
     return new ClusterSupervisor(
         seen.cluster().id(),
-        means(),
+        means,
         situation,
-        Preflight.NONE,
+        preflight,
         ClusterSupervisor.DecisionListener.UNHEARD,
         NO_BELL);
   }
@@ -128,6 +145,34 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
 
   public Claim claim() {
     return new Claim(new UUID(0, 7), new UUID(0, 8), 8, seen.electorate(), records.own);
+  }
+
+  /** By the administrator, who lifts no guard. */
+  public PlacedOrder order(PlacedOrder.Kind kind, String target, String reason) {
+    return new PlacedOrder(
+        new UUID(0, 7),
+        seen.cluster().id(),
+        kind,
+        seen.node(target).id(),
+        Set.of(),
+        Actor.person("admin"),
+        reason);
+  }
+
+  /** The records have that node as left over by the failover of the term that is seen. */
+  public void leftOver(UUID incident, NodeId node, boolean passedOver, boolean awaited) {
+    Cluster cluster = seen.cluster();
+    NodeId primary = requireNonNull(cluster.primary());
+    records.leftovers.add(
+        new Leftover(
+            new UUID(0, 7),
+            incident,
+            cluster.id(),
+            cluster.term(),
+            primary,
+            node,
+            passedOver,
+            awaited));
   }
 
   public List<String> toldTypes() {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.core.supervise;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -9,18 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
-import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
@@ -55,13 +51,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   private ClusterSupervisor supervisor() {
-    return new ClusterSupervisor(
-        room.seen.cluster().id(),
-        room.means(),
-        room.situation(),
-        this,
-        ClusterSupervisor.DecisionListener.UNHEARD,
-        FakeRoom.NO_BELL);
+    return room.supervisor(this);
   }
 
   @Test
@@ -158,15 +148,7 @@ class WatchedOnlyTest implements Preflight {
   void whoeverIsNamedThePrimaryIsPublishedAndNobodyIsFenced() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
     ClusterSupervisor supervisor = supervisor();
-    supervisor.carryOut(
-        new PlacedOrder(
-            new UUID(0, 7),
-            room.seen.cluster().id(),
-            PlacedOrder.Kind.ADOPT,
-            room.seen.node("gamma").id(),
-            Set.of(),
-            Actor.person("admin"),
-            "it is"));
+    supervisor.carryOut(room.order(PlacedOrder.Kind.ADOPT, "gamma", "it is"));
 
     supervisor.consider();
 
@@ -178,16 +160,7 @@ class WatchedOnlyTest implements Preflight {
   void anOldPrimaryIsNotMadeAStandby() throws LedgerException {
     room.seen =
         TestCluster.healthy().writes("beta", 1100, 2).readOnly("alpha", 1000, 1).published("beta");
-    room.records.leftovers.add(
-        new Leftover(
-            new UUID(0, 7),
-            new UUID(0, 8),
-            room.seen.cluster().id(),
-            room.seen.cluster().term(),
-            requireNonNull(room.seen.cluster().primary()),
-            room.seen.node("alpha").id(),
-            false,
-            false));
+    room.leftOver(new UUID(0, 8), room.seen.node("alpha").id(), false, false);
     List<String> begun = new ArrayList<>();
     RejoinAction rejoinAction = (cluster, node, primary, as, ended) -> begun.add(node.name());
     lately = watchedOnly();

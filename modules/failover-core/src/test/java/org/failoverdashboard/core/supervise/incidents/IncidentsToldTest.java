@@ -141,7 +141,7 @@ class IncidentsToldTest {
 
   @Test
   void anOldPrimaryThatMayWriteOnIsToldNotToBeFenced() throws InterruptedException {
-    room.seen = dead("").maxLossBytes(10_000);
+    room.seen = TestCluster.dead("").maxLossBytes(10_000);
     room.servers.failing.add("fence alpha");
 
     room.supervisor().consider();
@@ -153,7 +153,7 @@ class IncidentsToldTest {
 
   @Test
   void whereNoOtherStandbyIsLeftToFollowThatIsSaid() throws InterruptedException {
-    room.seen = dead("").maxLossBytes(10_000).maintenance("gamma");
+    room.seen = TestCluster.dead("").maxLossBytes(10_000).maintenance("gamma");
 
     room.supervisor().consider();
 
@@ -163,7 +163,7 @@ class IncidentsToldTest {
 
   @Test
   void commitsThatAwaitAStandbyAreTold() throws InterruptedException {
-    room.seen = dead("ANY 2 (alpha, beta, gamma)");
+    room.seen = TestCluster.dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
 
     room.supervisor().consider();
@@ -214,7 +214,7 @@ class IncidentsToldTest {
   /** Its own incident goes on until a standby is back. */
   @Test
   void whatAFailoverLeftWaitingIsNoIncidentOfItsOwn() throws InterruptedException {
-    room.seen = dead("ANY 2 (alpha, beta, gamma)");
+    room.seen = TestCluster.dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -398,7 +398,7 @@ class IncidentsToldTest {
     supervisor.consider();
     ToldIncident readMeanwhile = room.records.open().getFirst();
 
-    room.seen = dead("").maxLossBytes(10_000);
+    room.seen = TestCluster.dead("").maxLossBytes(10_000);
     supervisor.consider();
     supervisor.inherit(readMeanwhile);
     room.seen = TestCluster.healthy();
@@ -486,7 +486,7 @@ class IncidentsToldTest {
   void whatForbidsItAfterTheCoolDownTooIsToldAtOnce() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
-    room.seen = dead("");
+    room.seen = TestCluster.dead("");
 
     supervisor.consider();
 
@@ -495,17 +495,6 @@ class IncidentsToldTest {
         .containsEntry("rule", "loss-not-allowed")
         .doesNotContainKey("acts_in_ms");
     assertThat(blocked.reason()).doesNotContain("the last failover");
-  }
-
-  private static TestCluster dead(String synchronous) {
-    return new TestCluster()
-        .synchronous(synchronous)
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000)
-        .refuses("alpha")
-        .receivesNothing("beta", 1000)
-        .receivesNothing("gamma", 1000);
   }
 
   private DomainEvent only(String type) {

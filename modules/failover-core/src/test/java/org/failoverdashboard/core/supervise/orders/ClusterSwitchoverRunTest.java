@@ -18,7 +18,6 @@ import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.Means;
-import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Begun;
 import org.failoverdashboard.core.supervise.orders.ClusterSwitchover.Step;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -135,14 +134,7 @@ class ClusterSwitchoverRunTest implements Patroni {
         recorded == null
             ? null
             : new Begun(recorded, new UUID(0, 8), room.seen.node("alpha").id(), BEFORE);
-    ClusterSupervisor supervisor =
-        new ClusterSupervisor(
-            room.seen.cluster().id(),
-            means,
-            room.situation(),
-            Preflight.NONE,
-            ClusterSupervisor.DecisionListener.UNHEARD,
-            FakeRoom.NO_BELL);
+    ClusterSupervisor supervisor = room.supervisor(means);
     supervisor.carryOut(
         new PlacedOrder(
             new UUID(0, 7),

@@ -108,14 +108,7 @@ class OrdersTest {
             return new Readiness(Instant.EPOCH, 0, "alpha", false, List.of(finding));
           }
         };
-    ClusterSupervisor supervisor =
-        new ClusterSupervisor(
-            room.seen.cluster().id(),
-            room.means(),
-            room.situation(),
-            preflight,
-            ClusterSupervisor.DecisionListener.UNHEARD,
-            FakeRoom.NO_BELL);
+    ClusterSupervisor supervisor = room.supervisor(preflight);
 
     supervisor.carryOut(ordered(Kind.SWITCHOVER, "gamma", Set.of(), false));
     supervisor.consider();
@@ -334,16 +327,7 @@ class OrdersTest {
   }
 
   private static TestCluster deadAndCanLoseData() {
-    return new TestCluster()
-        .synchronous("")
-        .writes("alpha", 1000)
-        .streams("beta", 1000)
-        .streams("gamma", 1000)
-        .refuses("alpha")
-        .receivesNothing("beta", 1000)
-        .receivesNothing("gamma", 1000)
-        .maxLossBytes(1L << 30)
-        .approvalRequired();
+    return TestCluster.dead("").maxLossBytes(1L << 30).approvalRequired();
   }
 
   private Next carryOut(Kind kind, Set<String> lifts) throws InterruptedException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Outcome;
@@ -16,10 +15,8 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.Means;
-import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -64,15 +61,7 @@ class PatroniRunTest implements Patroni {
 
   private void order(PlacedOrder.Kind kind) throws InterruptedException {
     ClusterSupervisor supervisor = supervisor();
-    supervisor.carryOut(
-        new PlacedOrder(
-            new UUID(0, 7),
-            room.seen.cluster().id(),
-            kind,
-            room.seen.node("beta").id(),
-            Set.of(),
-            Actor.person("admin"),
-            "why"));
+    supervisor.carryOut(room.order(kind, "beta", "why"));
     supervisor.consider();
     assertThat(room.servers.log).isEmpty();
   }
@@ -89,13 +78,7 @@ class PatroniRunTest implements Patroni {
             room,
             Patience.DEFAULT,
             this);
-    return new ClusterSupervisor(
-        room.seen.cluster().id(),
-        means,
-        room.situation(),
-        Preflight.NONE,
-        ClusterSupervisor.DecisionListener.UNHEARD,
-        FakeRoom.NO_BELL);
+    return room.supervisor(means);
   }
 
   /** Its region was lost, and people promoted the standby cluster meanwhile. */

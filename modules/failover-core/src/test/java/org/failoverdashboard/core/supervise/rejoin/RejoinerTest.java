@@ -253,16 +253,7 @@ class RejoinerTest {
 
   @Test
   void aNodeThatWasRemovedFromTheClusterIsForgotten() throws LedgerException {
-    room.records.leftovers.add(
-        new Leftover(
-            new UUID(0, 7),
-            INCIDENT,
-            room.seen.cluster().id(),
-            room.seen.cluster().term(),
-            requireNonNull(room.seen.cluster().primary()),
-            new NodeId(new UUID(7, 7)),
-            false,
-            false));
+    room.leftOver(INCIDENT, new NodeId(new UUID(7, 7)), false, false);
 
     tendFromTheStart();
 
@@ -452,16 +443,7 @@ class RejoinerTest {
   @Test
   void oneThatWasPassedOverIsMadeAStandbyBesideTheOldPrimary() throws LedgerException {
     leftOver(false);
-    room.records.leftovers.add(
-        new Leftover(
-            new UUID(0, 7),
-            INCIDENT,
-            room.seen.cluster().id(),
-            room.seen.cluster().term(),
-            requireNonNull(room.seen.cluster().primary()),
-            room.seen.node("gamma").id(),
-            true,
-            false));
+    room.leftOver(INCIDENT, room.seen.node("gamma").id(), true, false);
     room.seen = failedOver().refuses("alpha").refuses("gamma");
     tendFromTheStart();
     assertThat(begun).containsExactly("alpha follows beta", "gamma follows beta");
@@ -622,16 +604,7 @@ class RejoinerTest {
   }
 
   private void leftOver(boolean awaited) {
-    room.records.leftovers.add(
-        new Leftover(
-            new UUID(0, 7),
-            INCIDENT,
-            room.seen.cluster().id(),
-            room.seen.cluster().term(),
-            requireNonNull(room.seen.cluster().primary()),
-            room.seen.node("alpha").id(),
-            false,
-            awaited));
+    room.leftOver(INCIDENT, room.seen.node("alpha").id(), false, awaited);
   }
 
   private void endLast(boolean well) {
