@@ -1,5 +1,7 @@
 package org.failoverdashboard.faults;
 
+import static org.failoverdashboard.lab.fixture.Nodes.id;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.nio.file.Path;
@@ -7,13 +9,12 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
@@ -148,12 +149,7 @@ final class ControlRoom implements AutoCloseable {
   }
 
   void script(String sql) {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    new Sql(this::connect).execute(sql);
   }
 
   String text(String sql, @Nullable Object... parameters) {
@@ -187,11 +183,6 @@ final class ControlRoom implements AutoCloseable {
       statement.setObject(i + 1, parameters[i]);
     }
     return statement;
-  }
-
-  /** Everything of the lab is known by its name. */
-  static UUID id(String name) {
-    return UUID.nameUUIDFromBytes(name.getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
   private static String json(Policy policy) {

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -28,6 +27,7 @@ import org.failoverdashboard.faults.DrawnCluster.Habit;
 import org.failoverdashboard.faults.DrawnCluster.Synchronous;
 import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -323,16 +323,8 @@ final class DrawnServers implements AutoCloseable {
     return feedOn(publisher).stream().filter(row -> row <= latest).count() - arrived.size();
   }
 
-  private static List<Long> feedOn(PostgresServer server) throws SQLException {
-    List<Long> rows = new ArrayList<>();
-    try (Connection connection = server.connect("app");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select id from feed order by id")) {
-      while (row.next()) {
-        rows.add(row.getLong(1));
-      }
-    }
-    return rows;
+  private static List<Long> feedOn(PostgresServer server) {
+    return Sql.on(server, "app").numbers("select id from feed order by id");
   }
 
   /**

@@ -24,6 +24,7 @@ import org.failoverdashboard.faults.DrawnServers.Template;
 import org.failoverdashboard.faults.Referee.Write;
 import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -237,7 +238,7 @@ final class DrawnTrial {
   }
 
   private static ClusterId id() {
-    return new ClusterId(ControlRoom.id(DrawnCluster.NAME));
+    return new ClusterId(Nodes.id(DrawnCluster.NAME));
   }
 
   private static boolean isWatched(Observer observer) {

@@ -2,50 +2,29 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Scenario 20: the standby that is being promoted dies; two of three standbys hold every commit.
  */
 @Timeout(240)
 @Tag("slow")
-class DyingCandidateIT {
-  @TempDir static Path directory;
-  private static FaultLab lab;
-
-  @BeforeAll
-  static void start() throws SQLException {
-    lab =
-        FaultLab.plan()
-            .nodes("eu", "us", "ap", "sa")
-            .observers("one")
-            .parameters(
-                Map.of(
-                    "synchronous_standby_names",
-                    "ANY 2 (\"orders-eu\", \"orders-us\", \"orders-ap\", \"orders-sa\")"))
-            .start(directory);
-  }
-
-  @AfterEach
-  void settle() throws SQLException {
-    lab.settle();
-  }
-
-  @AfterAll
-  static void stop() {
-    lab.close();
+class DyingCandidateIT extends OwnLab {
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan()
+        .nodes("eu", "us", "ap", "sa")
+        .observers("one")
+        .parameters(
+            Map.of(
+                "synchronous_standby_names",
+                "ANY 2 (\"orders-eu\", \"orders-us\", \"orders-ap\", \"orders-sa\")"));
   }
 
   @Test
@@ -111,7 +90,7 @@ class DyingCandidateIT {
     lab.assertTerm(before.term() + 1);
   }
 
-  private static LabNode promotedAndDead() {
+  private LabNode promotedAndDead() {
     LabNode old = lab.primary();
     LabNode chosen;
     try (Hold hold = new Hold(lab.room, "one", Moment.PUBLISH)) {

@@ -2,19 +2,14 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
@@ -25,23 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  */
 @Timeout(240)
 @Tag("slow")
-class DyingLeaderIT {
-  @TempDir static Path directory;
-  private static FaultLab lab;
-
-  @BeforeAll
-  static void start() throws SQLException {
-    lab = FaultLab.plan().observers("heir").start(directory);
-  }
-
-  @AfterEach
-  void settle() throws SQLException {
-    lab.settle();
-  }
-
-  @AfterAll
-  static void stop() {
-    lab.close();
+class DyingLeaderIT extends OwnLab {
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan().observers("heir");
   }
 
   @ParameterizedTest
@@ -70,7 +52,7 @@ class DyingLeaderIT {
     killed(moment, Succession::dieBeforeTheEffect);
   }
 
-  private static void killed(Moment moment, Consumer<Succession> death) {
+  private void killed(Moment moment, Consumer<Succession> death) {
     Replaced before = Replaced.from(lab);
     try (Succession succession = Succession.at(lab, moment)) {
       before.primary().server().killHost();
@@ -188,7 +170,7 @@ class DyingLeaderIT {
     lab.room.expireLease();
   }
 
-  private static void assertEveryRunningStandbyStreams() {
+  private void assertEveryRunningStandbyStreams() {
     LabNode primary = lab.primary();
     lab.await(
         "every standby streams",

@@ -3,8 +3,6 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 
-import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,13 +11,9 @@ import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,23 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(240)
 @Tag("slow")
-class DyingSwitchoverIT {
-  @TempDir static Path directory;
-  private static FaultLab lab;
-
-  @BeforeAll
-  static void start() throws SQLException {
-    lab = FaultLab.plan().observers("heir").start(directory);
-  }
-
-  @AfterEach
-  void settle() throws SQLException {
-    lab.settle();
-  }
-
-  @AfterAll
-  static void stop() {
-    lab.close();
+class DyingSwitchoverIT extends OwnLab {
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan().observers("heir");
   }
 
   @ParameterizedTest
@@ -151,8 +132,7 @@ class DyingSwitchoverIT {
     before.assertNever();
   }
 
-  private static void leaderLost(
-      Moment moment, Consumer<Succession> death, Consumer<Replaced> expected) {
+  private void leaderLost(Moment moment, Consumer<Succession> death, Consumer<Replaced> expected) {
     Replaced before = Replaced.from(lab);
     try (Succession succession = Succession.at(lab, moment)) {
       order(succession.heir());
@@ -163,7 +143,7 @@ class DyingSwitchoverIT {
     }
   }
 
-  private static void leaderSleeps(Moment moment, Consumer<Replaced> expected) {
+  private void leaderSleeps(Moment moment, Consumer<Replaced> expected) {
     Replaced before = Replaced.from(lab);
     try (Succession succession = Succession.at(lab, moment)) {
       order(succession.heir());
@@ -178,7 +158,7 @@ class DyingSwitchoverIT {
   }
 
   /** The heir takes the order, and whoever leads carries it out. */
-  private static void order(Seat heir) {
+  private void order(Seat heir) {
     String target = lab.standbys().getFirst().name();
     Request switchover =
         new Request(FaultLab.CLUSTER, Operation.Kind.SWITCHOVER, target, List.of(), "to see");

@@ -3,10 +3,7 @@ package org.failoverdashboard.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,6 +20,8 @@ import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -244,8 +243,7 @@ final class FaultLab implements AutoCloseable {
 
   /** A column of a node's row in the inventory, as an operator sets it. */
   void declare(LabNode node, String column, Object value) {
-    room.execute(
-        "update node set " + column + " = ? where id = ?", value, ControlRoom.id(node.name()));
+    room.execute("update node set " + column + " = ? where id = ?", value, Nodes.id(node.name()));
     refresh();
   }
 
@@ -339,26 +337,12 @@ final class FaultLab implements AutoCloseable {
 
   /** Runs as the superuser, behind all proxies. */
   void execute(LabNode node, String... commands) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      for (String command : commands) {
-        statement.execute(command);
-      }
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    Sql.on(node).execute(commands);
   }
 
   /** The first column of the first row, as the superuser, behind all proxies. */
   static String text(LabNode node, String question) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
-      row.next();
-      return String.valueOf(row.getString(1));
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    return String.valueOf(Sql.on(node).text(question));
   }
 
   /** The timeline on which that primary writes. */

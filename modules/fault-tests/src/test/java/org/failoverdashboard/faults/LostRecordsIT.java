@@ -2,21 +2,15 @@ package org.failoverdashboard.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import java.sql.SQLException;
 import java.util.List;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -26,23 +20,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Timeout(240)
 @Tag("slow")
-class LostRecordsIT {
-  @TempDir static Path directory;
-  private static FaultLab lab;
-
-  @BeforeAll
-  static void start() throws SQLException {
-    lab = FaultLab.plan().observers("one").start(directory);
-  }
-
-  @AfterEach
-  void settle() throws SQLException {
-    lab.settle();
-  }
-
-  @AfterAll
-  static void stop() {
-    lab.close();
+class LostRecordsIT extends OwnLab {
+  @Override
+  FaultLab.Plan plan() {
+    return FaultLab.plan().observers("one");
   }
 
   @ParameterizedTest
@@ -103,7 +84,7 @@ class LostRecordsIT {
     before.assertNever();
   }
 
-  private static void loseRecords(Hold hold, Replaced before) {
+  private void loseRecords(Hold hold, Replaced before) {
     lab.await("it is about to record", hold::reached);
     hold.letNothingBeRecorded();
     lab.room.forgetFailoversSince(before);

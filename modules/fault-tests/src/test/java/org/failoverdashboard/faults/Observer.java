@@ -1,10 +1,8 @@
 package org.failoverdashboard.faults;
 
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
@@ -16,6 +14,7 @@ import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.failover.internal.FailoverAssembly;
+import org.failoverdashboard.lab.fixture.PlainSealer;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -26,7 +25,6 @@ import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
-import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
@@ -78,7 +76,7 @@ final class Observer implements AutoCloseable {
                 monitoring.watches(),
                 monitoring.connections(),
                 inventory,
-                new PlainSealing(),
+                new PlainSealer(),
                 (_, _) -> true,
                 settings.rejoinCommand(),
                 Duration.ofMinutes(2),
@@ -228,17 +226,5 @@ final class Observer implements AutoCloseable {
       sharing.close();
     }
     database.close();
-  }
-
-  private static final class PlainSealing implements Sealer {
-    @Override
-    public byte[] seal(UUID context, String secret) {
-      return secret.getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public String open(UUID context, byte[] sealed) {
-      return new String(sealed, StandardCharsets.UTF_8);
-    }
   }
 }

@@ -29,6 +29,7 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.fixture.Eventually;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -295,7 +296,7 @@ class PatroniIT {
   }
 
   private static boolean finds(Observer observer, String check) {
-    return observer.readying().of(new ClusterId(ControlRoom.id(LAB))).stream()
+    return observer.readying().of(new ClusterId(Nodes.id(LAB))).stream()
         .flatMap(it -> it.findings().stream())
         .map(Finding::check)
         .anyMatch(check::equals);
@@ -305,7 +306,7 @@ class PatroniIT {
     room.execute("insert into region values ('eu', 'eu', 0, 0, 'eu') on conflict do nothing");
     room.execute(
         "insert into cluster (id, name, policy, term) values (?, ?, '{}', 1)",
-        ControlRoom.id(cluster),
+        Nodes.id(cluster),
         cluster);
     for (String name : hosts.names()) {
       room.execute(
@@ -314,8 +315,8 @@ class PatroniIT {
                             db_name, password_reference, replication_host, replication_port)
           values (?, ?, ?, 'eu', ?, ?, 'ALLOWED', 'postgres', 'postgres', 'env:UNUSED', ?, ?)
           """,
-          ControlRoom.id(name),
-          ControlRoom.id(cluster),
+          Nodes.id(name),
+          Nodes.id(cluster),
           name,
           PatroniHosts.host(name),
           hosts.port(),

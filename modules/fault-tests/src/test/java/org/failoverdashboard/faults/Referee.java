@@ -7,7 +7,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +66,10 @@ final class Referee implements AutoCloseable {
   static Referee start(List<LabNode> nodes, Credentials client, String greeting, Time time)
       throws SQLException {
     LabNode primary = nodes.stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
-    try (Connection connection = primary.server().connect("app");
-        Statement statement = connection.createStatement()) {
-      statement.execute("create table if not exists referee (id bigint primary key)");
-      statement.execute("grant all on referee to " + client.user());
-    }
+    Sql.on(primary.server(), "app")
+        .execute(
+            "create table if not exists referee (id bigint primary key)",
+            "grant all on referee to " + client.user());
     Referee referee = new Referee(client, greeting, time);
     for (LabNode node : nodes) {
       Thread thread =
@@ -129,16 +128,9 @@ final class Referee implements AutoCloseable {
   }
 
   /** Acknowledged writes that the node does not have; asked behind its proxies. */
-  List<Long> lostOn(LabNode node) throws SQLException {
+  List<Long> lostOn(LabNode node) {
     List<Write> promised = List.copyOf(writes);
-    Set<Long> kept = new HashSet<>();
-    try (Connection connection = node.server().connect("app");
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("select id from referee")) {
-      while (rows.next()) {
-        kept.add(rows.getLong(1));
-      }
-    }
+    Set<Long> kept = Set.copyOf(Sql.on(node.server(), "app").numbers("select id from referee"));
     return promised.stream().map(Write::id).filter(id -> !kept.contains(id)).toList();
   }
 

@@ -15,16 +15,15 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
+import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.inventory.Promotion;
-import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The inventory as one observer reads it from the control database, with the observer's own way to
  * every node. A cluster's term never goes back, as in the program.
  */
-final class StoredInventory implements Inventory {
+final class StoredInventory extends FixedInventory {
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -53,30 +52,9 @@ final class StoredInventory implements Inventory {
     this.changed = changed;
   }
 
-  /** Those where nodes stand; none fails together with another. */
-  @Override
-  public List<Region> regions() {
-    return clusters.stream()
-        .flatMap(cluster -> cluster.nodes().stream())
-        .map(Node::region)
-        .distinct()
-        .map(code -> new Region(code, code, 0, 0, code, List.of(), 0))
-        .toList();
-  }
-
   @Override
   public List<Cluster> clusters() {
     return clusters;
-  }
-
-  @Override
-  public Optional<Cluster> cluster(ClusterId id) {
-    return clusters.stream().filter(known -> known.id().equals(id)).findFirst();
-  }
-
-  @Override
-  public Optional<Cluster> cluster(String name) {
-    return clusters.stream().filter(known -> known.name().equals(name)).findFirst();
   }
 
   @Override

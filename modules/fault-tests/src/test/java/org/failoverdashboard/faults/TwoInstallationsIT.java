@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(360)
 @Tag("slow")
 class TwoInstallationsIT {
-  private static final ClusterId ORDERS = new ClusterId(ControlRoom.id(CLUSTER));
+  private static final ClusterId ORDERS = new ClusterId(Nodes.id(CLUSTER));
 
   /** What stands on a server of whoever holds it. */
   private static final String HOLD =
@@ -142,7 +143,7 @@ class TwoInstallationsIT {
       lab.room.execute(
           "update cluster set term = ?, primary_node = ?, paused = true",
           term - 1,
-          ControlRoom.id(old.name()));
+          Nodes.id(old.name()));
       lab.room.expireLease();
       old.server().start();
 

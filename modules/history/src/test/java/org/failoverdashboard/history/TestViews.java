@@ -4,11 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Lsn;
@@ -47,6 +50,13 @@ public final class TestViews {
             node(PRIMARY, "orders-eu", "primary", primary, null),
             node(STANDBY, "orders-us", "standby", standby, "sync")),
         BEGIN);
+  }
+
+  /** The event by which that observer tells what it sees. */
+  public static DomainEvent seen(UUID id, Instant at, String observer, ClusterView view) {
+    String stream = DomainEvent.viewStream(view.name());
+    Actor by = Actor.observer(observer);
+    return new DomainEvent(id, stream, ViewEvents.TYPE, at, by, null, "", ViewEvents.payload(view));
   }
 
   private static NodeView node(

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.Latency;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.failoverdashboard.lab.writers.Gap;
@@ -38,7 +36,7 @@ class LabClusterIT {
       awaitCommits(cluster, writer, 20);
       old.server().killHost();
       LabNode standby = furthest(cluster, old);
-      promote(standby);
+      Sql.on(standby).execute("SELECT pg_promote()");
       assertThat(cluster.rejoin(old.name(), standby.name())).isTrue();
       assertThat(cluster.rejoin(old.name(), standby.name())).isFalse();
       int before = writer.acknowledged().size();
@@ -99,19 +97,7 @@ class LabClusterIT {
     return furthest;
   }
 
-  private static Lsn received(LabNode node) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SELECT pg_last_wal_receive_lsn()::text")) {
-      row.next();
-      return Lsn.parse(row.getString(1));
-    }
-  }
-
-  private static void promote(LabNode node) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute("SELECT pg_promote()");
-    }
+  private static Lsn received(LabNode node) {
+    return Lsn.parse(Sql.on(node).text("SELECT pg_last_wal_receive_lsn()::text"));
   }
 }

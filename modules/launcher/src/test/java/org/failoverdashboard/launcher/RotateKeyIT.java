@@ -25,6 +25,8 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
@@ -94,8 +96,7 @@ class RotateKeyIT {
 
   @BeforeAll
   void start() throws Exception {
-    directory = Files.createTempDirectory("failover-rotate");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    directory = Directories.passable("failover-rotate");
     ControlPostgres started = new ControlPostgres(directory);
     server = started.server();
     control = started.dataSource();
@@ -414,11 +415,7 @@ class RotateKeyIT {
         """;
     boolean ended = false;
     while (!ended) {
-      try (Connection connection = control.getConnection();
-          Statement statement = connection.createStatement();
-          ResultSet rows = statement.executeQuery(end)) {
-        ended = rows.next();
-      }
+      ended = !Sql.on(control).texts(end).isEmpty();
     }
   }
 
@@ -448,10 +445,7 @@ class RotateKeyIT {
     }
   }
 
-  private void execute(String sql) throws SQLException {
-    try (Connection connection = control.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+  private void execute(String sql) {
+    Sql.on(control).execute(sql);
   }
 }

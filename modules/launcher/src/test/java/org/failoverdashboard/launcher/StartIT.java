@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,6 +13,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -30,8 +30,7 @@ final class StartIT {
 
   @BeforeEach
   void makeControlDatabase() throws Exception {
-    directory = Files.createTempDirectory("failover-start");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    directory = Directories.passable("failover-start");
     control = new ControlPostgres(directory);
   }
 

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.embedded.BinaryCache;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -75,14 +73,9 @@ class RealServersIT {
     }
   }
 
-  private String show(int node, String setting) throws SQLException {
+  private String show(int node, String setting) {
     String url = "jdbc:postgresql://" + servers.address(node) + "/postgres?sslmode=disable";
-    try (Connection connection =
-            DriverManager.getConnection(url, "postgres", NodeServers.PASSWORD);
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("SHOW " + setting)) {
-      row.next();
-      return row.getString(1);
-    }
+    return new Sql(() -> DriverManager.getConnection(url, "postgres", NodeServers.PASSWORD))
+        .text("SHOW " + setting);
   }
 }

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.Writes;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -117,15 +116,6 @@ class HomecomingTest {
   }
 
   private static Node node(String name, String region, int number) {
-    HostPort address = new HostPort(name, 5432);
-    return new Node(
-        new NodeId(new UUID(0, number)),
-        name,
-        region,
-        address,
-        address,
-        Promotion.ALLOWED,
-        0,
-        false);
+    return Nodes.node(new UUID(0, number), name, region, new HostPort(name, 5432));
   }
 }

@@ -2,7 +2,6 @@ package org.failoverdashboard.failover.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -10,13 +9,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /** A lab's servers as the program knows them, and as their superuser does, behind all proxies. */
 public final class LabServers {
@@ -27,19 +24,6 @@ public final class LabServers {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private LabServers() {}
-
-  public static Node node(LabNode lab) {
-    UUID id = UUID.nameUUIDFromBytes(lab.name().getBytes(StandardCharsets.UTF_8));
-    return new Node(
-        new NodeId(id),
-        lab.name(),
-        lab.region(),
-        lab.address(),
-        lab.replicationAddress(),
-        Promotion.ALLOWED,
-        0,
-        false);
-  }
 
   /** The first column of the first row; empty where there is none. */
   public static String ask(LabNode node, String question) throws SQLException {
@@ -53,9 +37,15 @@ public final class LabServers {
   /** Asks until that is the answer. */
   public static void awaitAnswer(LabNode node, String question, String answer) throws SQLException {
     long limit = System.nanoTime() + PATIENCE.toNanos();
-    while (!answer.equals(ask(node, question))) {
-      assertThat(System.nanoTime() - limit).as(question).isNegative();
+    for (String said = ask(node, question); !answer.equals(said); said = ask(node, question)) {
+      assertThat(System.nanoTime() - limit)
+          .as("%s on %s: %s", question, node.name(), said)
+          .isNegative();
     }
+  }
+
+  public static void awaitSetting(LabNode node, String name, String value) throws SQLException {
+    awaitAnswer(node, "show " + name, value);
   }
 
   public static void execute(LabNode node, String... commands) throws SQLException {

@@ -1,6 +1,5 @@
 package org.failoverdashboard.failover.internal;
 
-import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -24,6 +23,7 @@ import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OrderCheck;
 import org.failoverdashboard.failover.internal.orders.RecordedOrders;
 import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.PlainSealer;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
@@ -31,7 +31,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +77,7 @@ public abstract class LedCluster extends OneCluster {
     return new JdbcLedger(
         database,
         lease.holder(),
-        new NoSealing(),
+        new PlainSealer(),
         new FixedInventory(known()),
         "here",
         cluster -> {},
@@ -109,17 +108,5 @@ public abstract class LedCluster extends OneCluster {
         old.id(),
         false,
         0);
-  }
-
-  private static final class NoSealing implements Sealer {
-    @Override
-    public byte[] seal(UUID context, String secret) {
-      return secret.getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public String open(UUID context, byte[] sealed) {
-      return new String(sealed, StandardCharsets.UTF_8);
-    }
   }
 }

@@ -1,13 +1,15 @@
 package org.failoverdashboard.failover.internal;
 
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,8 +57,13 @@ public abstract class OneCluster {
   }
 
   public static Node node(String name, int number) {
-    HostPort address = new HostPort(name, 5432);
-    NodeId id = new NodeId(new UUID(0, number));
-    return new Node(id, name, "here", address, address, Promotion.ALLOWED, 0, false);
+    return Nodes.node(new UUID(0, number), name, "here", new HostPort(name, 5432));
+  }
+
+  /** The session is killed between the change and its event. */
+  public static void kill(Connection connection, List<DomainEvent> told) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("select pg_terminate_backend(pg_backend_pid())");
+    }
   }
 }

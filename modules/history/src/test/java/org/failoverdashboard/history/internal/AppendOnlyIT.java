@@ -10,7 +10,6 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,12 +23,11 @@ class AppendOnlyIT extends StoredHistory {
   @BeforeEach
   void begin() throws SQLException {
     TestEvents events = new TestEvents();
-    new EventAppender(control.dataSource())
-        .append(
-            List.of(
-                EventContent.of(events.numbered(1)),
-                EventContent.of(events.numbered(2)),
-                EventContent.of(events.numbered(3))));
+    appender.append(
+        List.of(
+            EventContent.of(events.numbered(1)),
+            EventContent.of(events.numbered(2)),
+            EventContent.of(events.numbered(3))));
   }
 
   @ParameterizedTest

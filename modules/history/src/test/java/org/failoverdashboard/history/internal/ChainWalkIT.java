@@ -12,7 +12,6 @@ import org.failoverdashboard.history.api.events.ChainEnds;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.history.api.events.ChainReport.Broken;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +102,6 @@ class ChainWalkIT extends StoredHistory {
             .mapToObj(i -> events.event(stream, "test.numbered", Map.of("number", i)))
             .map(EventContent::of)
             .toList();
-    new EventAppender(control.dataSource()).append(batch);
+    appender.append(batch);
   }
 }

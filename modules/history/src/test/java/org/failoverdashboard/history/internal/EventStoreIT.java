@@ -19,25 +19,14 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.HashChain.Break;
 import org.failoverdashboard.history.domain.events.StoredEvent;
-import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.StoreFollower;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EventStoreIT extends StoredHistory {
   private final TestEvents events = new TestEvents();
-  private EventAppender appender;
-  private EventReader reader;
-
-  @BeforeAll
-  void startStore() {
-    appender = new EventAppender(control.dataSource());
-    reader = new EventReader(control.dataSource());
-  }
 
   @Test
   void anEventIsReadAsItWasAppended() throws SQLException {
@@ -152,10 +141,6 @@ class EventStoreIT extends StoredHistory {
       append(events.numbered(i));
     }
     return true;
-  }
-
-  private void append(DomainEvent... happened) throws SQLException {
-    appender.append(List.of(happened).stream().map(EventContent::of).toList());
   }
 
   private List<StoredEvent> all() throws SQLException {

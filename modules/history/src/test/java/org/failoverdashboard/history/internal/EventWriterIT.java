@@ -22,7 +22,6 @@ import org.failoverdashboard.history.domain.events.HashChain;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.internal.events.DiskEventJournal;
 import org.failoverdashboard.history.internal.events.EventJournal;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -261,6 +260,6 @@ class EventWriterIT extends StoredHistory {
   }
 
   private List<StoredEvent> stored() throws SQLException {
-    return new EventReader(control.dataSource()).after(0, Integer.MAX_VALUE);
+    return reader.after(0, Integer.MAX_VALUE);
   }
 }

@@ -15,7 +15,6 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.history.api.past.InventoryProof.Difference;
 import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -90,8 +89,7 @@ class InventoryReplayIT extends StoredHistory {
       InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());
       assertThat(proof.told()).as("%s days", days).isEqualTo(before).isEqualTo(proof.stored());
     }
-    assertThat(new EventReader(control.dataSource()).ofStream(ORDERS, 0, Long.MAX_VALUE, 9))
-        .isEmpty();
+    assertThat(reader.ofStream(ORDERS, 0, Long.MAX_VALUE, 9)).isEmpty();
     assertThat(StandaloneHistory.verify(control.dataSource(), null).holds()).isTrue();
   }
 

@@ -19,8 +19,6 @@ import org.failoverdashboard.history.api.incidents.FollowUpForm;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
-import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.incidents.RecordedNotes;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
@@ -28,7 +26,6 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What several people write on the same thing at the same time. */
@@ -36,14 +33,6 @@ class RecordedNotesIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
 
   private final TestEvents events = new TestEvents();
-  private EventAppender appender;
-  private EventReader reader;
-
-  @BeforeAll
-  void startStore() {
-    appender = new EventAppender(control.dataSource());
-    reader = new EventReader(control.dataSource());
-  }
 
   @Test
   void whatSomebodyElseWroteMeanwhileIsAConflictAndNothingIsAppended() throws SQLException {

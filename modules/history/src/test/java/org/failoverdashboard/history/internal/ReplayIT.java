@@ -2,9 +2,6 @@ package org.failoverdashboard.history.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,7 +14,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.failoverdashboard.core.api.IncidentPhase;
-import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -31,8 +27,6 @@ import org.junit.jupiter.api.RepeatedTest;
  */
 class ReplayIT extends StoredHistory {
   private static final PrintStream OUT = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-  private static final JsonMapper JSON =
-      JsonMapper.builder().addModule(new JavaTimeModule()).build();
   private static final int EVENTS = 600;
 
   @RepeatedTest(3)
@@ -46,28 +40,15 @@ class ReplayIT extends StoredHistory {
         observer.record(story.next());
       }
       observer.awaitWritten();
-      live = told(observer);
+      live = observer.incidentsAsJson();
     }
 
     try (TestObserver fresh = new TestObserver(control, 10_000)) {
       fresh.awaitWritten();
 
-      assertThat(told(fresh)).isEqualTo(live);
+      assertThat(fresh.incidentsAsJson()).isEqualTo(live);
       assertThat(live).hasSizeGreaterThan(10);
     }
-  }
-
-  /** Every incident as bytes, those in memory and those that only the store holds. */
-  private static Map<UUID, String> told(TestObserver observer) throws JsonProcessingException {
-    Map<UUID, String> told = new HashMap<>();
-    List<Incident> page = observer.incidents.page(null, 500);
-    for (Incident incident : page) {
-      told.put(incident.id(), JSON.writeValueAsString(incident));
-    }
-    for (Incident incident : observer.incidents.recent(500)) {
-      assertThat(JSON.writeValueAsString(incident)).isEqualTo(told.get(incident.id()));
-    }
-    return told;
   }
 
   /** What may happen in any order, with times as fine as the clock gives them. */

@@ -3,10 +3,7 @@ package org.failoverdashboard.history.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +15,7 @@ import org.failoverdashboard.history.internal.HistoryDatabase.Standby;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
 import org.failoverdashboard.history.internal.charts.ReplicaSource;
 import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -155,7 +153,7 @@ class ReplicaIT {
   }
 
   @Test
-  void whereNoneIsConfiguredNothingIsSaid() throws SQLException {
+  void whereNoneIsConfiguredNothingIsSaid() {
     source = new ReplicaSource(control.dataSource(), null, OLDEST, TIME);
     source.check();
 
@@ -174,13 +172,8 @@ class ReplicaIT {
     return source.place().orElseThrow();
   }
 
-  private boolean isStandby() throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select pg_is_in_recovery()")) {
-      row.next();
-      return row.getBoolean(1);
-    }
+  private boolean isStandby() {
+    return Sql.on(source).holds("select pg_is_in_recovery()");
   }
 
   private DomainEvent paused(String reason) {

@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -18,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.failoverdashboard.core.api.IncidentPhase;
@@ -30,21 +25,18 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.past.BeyondHistoryException;
 import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.RetiredEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
 import org.failoverdashboard.history.domain.incidents.NoteEvents;
-import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.past.PastNumbers;
 import org.failoverdashboard.history.internal.past.ReadPermits;
 import org.failoverdashboard.history.internal.past.StoredPast;
 import org.failoverdashboard.history.internal.past.ViewReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -64,18 +56,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What goes after two years, and what stays all the same; by the program's own connection. */
 class RetentionIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
-  private static final JsonMapper JSON =
-      JsonMapper.builder().addModule(new JavaTimeModule()).build();
   private static final String ORDERS = "cluster:orders";
 
   private final Ids ids = new UuidV7(TIME, new SecureRandom());
   private final Instant now = TIME.now().truncatedTo(ChronoUnit.MICROS);
-  private EventReader reader;
   private EventRetention retention;
 
   @BeforeAll
   void startStore() {
-    reader = new EventReader(control.dataSource());
     retention = new EventRetention(control.dataSource(), "here", ids, TIME);
   }
 
@@ -282,14 +270,14 @@ class RetentionIT extends StoredHistory {
         }
       }
       observer.awaitWritten();
-      Map<UUID, String> before = told(observer);
+      Map<UUID, String> before = observer.incidentsAsJson();
       assertThat(retention.retire()).isGreaterThan(50);
       TestObserver.await(() -> observer.incidents.recent(500).size() < before.size());
 
       try (TestObserver fresh = new TestObserver(control, 10_000)) {
         fresh.awaitWritten();
-        Map<UUID, String> after = told(fresh);
-        assertThat(after).isEqualTo(told(observer)).hasSizeGreaterThan(70);
+        Map<UUID, String> after = fresh.incidentsAsJson();
+        assertThat(after).isEqualTo(observer.incidentsAsJson()).hasSizeGreaterThan(70);
         assertThat(before).containsAllEntriesOf(after);
         assertThat(fresh.log.recent(500)).isEqualTo(observer.log.recent(500));
       }
@@ -452,20 +440,9 @@ class RetentionIT extends StoredHistory {
     return StandaloneHistory.verify(control.dataSource(), until);
   }
 
-  private Map<UUID, String> told(TestObserver observer) throws JsonProcessingException {
-    Map<UUID, String> told = new TreeMap<>();
-    for (Incident incident : observer.incidents.page(null, 500)) {
-      told.put(incident.id(), JSON.writeValueAsString(incident));
-    }
-    for (Incident incident : observer.incidents.recent(500)) {
-      assertThat(JSON.writeValueAsString(incident)).isEqualTo(told.get(incident.id()));
-    }
-    return told;
-  }
-
   private String told(UUID incident) throws SQLException {
     try {
-      return JSON.writeValueAsString(incident(incident));
+      return TestObserver.JSON.writeValueAsString(incident(incident));
     } catch (JsonProcessingException e) {
       throw new AssertionError(e);
     }
@@ -496,13 +473,8 @@ class RetentionIT extends StoredHistory {
     return String.join("\n", seen);
   }
 
-  private String one(String sql) throws SQLException {
-    try (Connection connection = control.dataSource().getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getString(1);
-    }
+  private String one(String sql) {
+    return Sql.on(control.dataSource()).text(sql);
   }
 
   private void numbered(String stream, int count, double days) throws SQLException {
@@ -528,16 +500,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private void see(double days, String who, ClusterView view) throws SQLException {
-    append(
-        new DomainEvent(
-            ids.next(),
-            DomainEvent.viewStream(view.name()),
-            ViewEvents.TYPE,
-            ago(days),
-            Actor.observer(who),
-            null,
-            "",
-            ViewEvents.payload(view)));
+    append(TestViews.seen(ids.next(), ago(days), who, view));
   }
 
   private DomainEvent event(double days, String stream, String type, Map<String, Object> with) {
@@ -548,11 +511,6 @@ class RetentionIT extends StoredHistory {
       double days, String stream, String type, @Nullable UUID incident, Map<String, Object> with) {
     return new DomainEvent(
         ids.next(), stream, type, ago(days), Actor.person("ann"), incident, "It happened", with);
-  }
-
-  private void append(DomainEvent... events) throws SQLException {
-    new EventAppender(control.dataSource())
-        .append(List.of(events).stream().map(EventContent::of).toList());
   }
 
   private Instant ago(double days) {

@@ -3,10 +3,6 @@ package org.failoverdashboard.history.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -20,6 +16,8 @@ import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
+import org.failoverdashboard.lab.fixture.ReadyDatabase;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -63,7 +61,8 @@ class SampleWriterIT {
         next.stop();
         nextThread.join();
       }
-      assertThat(count(control)).isEqualTo(8_000);
+      assertThat(Sql.on(control.dataSource()).number("select count(*) from sample"))
+          .isEqualTo(8_000);
     }
   }
 
@@ -73,7 +72,7 @@ class SampleWriterIT {
 
   private SampleWriter writer(HistoryDatabase control, SampleQueue queue, SampleJournal journal) {
     SampleStore store = new SampleStore(control.dataSource(), "here");
-    return new SampleWriter(queue, store, TestObserver.migrated(), journal, new Counting());
+    return new SampleWriter(queue, store, new ReadyDatabase(), journal, new Counting());
   }
 
   /** It pauses after what failed. */
@@ -100,14 +99,5 @@ class SampleWriterIT {
     return IntStream.range(from, from + count)
         .mapToObj(i -> new Sample(node, begin.plusSeconds(i), true, 1L, 2.0, 3.0, 4.0))
         .toList();
-  }
-
-  private static int count(HistoryDatabase control) throws SQLException {
-    try (Connection connection = control.dataSource().getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select count(*) from sample")) {
-      row.next();
-      return row.getInt(1);
-    }
   }
 }

@@ -30,6 +30,7 @@ import org.failoverdashboard.history.internal.charts.ChartQuery;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleUpkeep;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -364,13 +365,8 @@ class SamplesIT {
     return new Band(value, value, value, value);
   }
 
-  private int count(String table) throws SQLException {
-    try (Connection connection = control.dataSource().getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("select count(*) from " + table)) {
-      row.next();
-      return row.getInt(1);
-    }
+  private long count(String table) {
+    return Sql.on(control.dataSource()).number("select count(*) from " + table);
   }
 
   private static Incident incident(Instant startedAt) {

@@ -15,9 +15,7 @@ import org.failoverdashboard.history.api.audit.Audit;
 import org.failoverdashboard.history.api.audit.AuditCursor;
 import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +31,10 @@ class StoredAuditIT extends StoredHistory {
   private static final Actor BOT = new Actor("key", "deploy");
 
   private final TestEvents events = new TestEvents();
-  private EventAppender appender;
   private Audit audit;
 
   @BeforeAll
   void startStore() {
-    appender = new EventAppender(control.dataSource());
     audit = new StoredAudit(control.dataSource());
   }
 
@@ -268,9 +264,5 @@ class StoredAuditIT extends StoredHistory {
         null,
         reason,
         payload);
-  }
-
-  private void append(DomainEvent... happened) throws SQLException {
-    appender.append(List.of(happened).stream().map(EventContent::of).toList());
   }
 }

@@ -2,6 +2,11 @@ package org.failoverdashboard.history.internal;
 
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.stream.Stream;
+import org.failoverdashboard.history.domain.events.EventContent;
+import org.failoverdashboard.history.internal.events.EventAppender;
+import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,10 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class StoredHistory {
   HistoryDatabase control;
+  EventAppender appender;
+  EventReader reader;
 
   @BeforeAll
   void startServer(@TempDir Path directory) {
     control = new HistoryDatabase(directory);
+    appender = new EventAppender(control.dataSource());
+    reader = new EventReader(control.dataSource());
   }
 
   @AfterAll
@@ -26,5 +35,9 @@ abstract class StoredHistory {
   @BeforeEach
   void forget() throws SQLException {
     control.forgetEverything();
+  }
+
+  void append(DomainEvent... happened) throws SQLException {
+    appender.append(Stream.of(happened).map(EventContent::of).toList());
   }
 }

@@ -19,9 +19,7 @@ import org.failoverdashboard.history.api.past.PastFleet;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
 import org.failoverdashboard.history.api.past.Playback;
 import org.failoverdashboard.history.domain.charts.Levels;
-import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.charts.ChartReader;
-import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.past.PastNumbers;
 import org.failoverdashboard.history.internal.past.ReadPermits;
 import org.failoverdashboard.history.internal.past.StoredPast;
@@ -53,7 +51,6 @@ class StoredPastIT extends StoredHistory {
 
   @BeforeAll
   void startStore() {
-    EventReader reader = new EventReader(control.dataSource());
     past =
         new StoredPast(
             reader,
@@ -207,16 +204,7 @@ class StoredPastIT extends StoredHistory {
   }
 
   private void see(double second, String who, ClusterView view) {
-    observer.record(
-        new DomainEvent(
-            ids.next(),
-            DomainEvent.viewStream(view.name()),
-            ViewEvents.TYPE,
-            at(second),
-            Actor.observer(who),
-            null,
-            "",
-            ViewEvents.payload(view)));
+    observer.record(TestViews.seen(ids.next(), at(second), who, view));
   }
 
   private DomainEvent event(double second, String stream, String type, Map<String, Object> with) {

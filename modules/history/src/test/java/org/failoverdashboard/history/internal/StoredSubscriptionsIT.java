@@ -12,7 +12,6 @@ import org.failoverdashboard.history.TestEvents;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.history.domain.events.EventContent;
-import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.StoredSubscriptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,8 +68,7 @@ class StoredSubscriptionsIT extends StoredHistory {
 
   @Test
   void onlyWhatIsWantedIsHandedOver() throws SQLException {
-    new EventAppender(control.dataSource())
-        .append(List.of(EventContent.of(events.event("system", "test.other", Map.of()))));
+    appender.append(List.of(EventContent.of(events.event("system", "test.other", Map.of()))));
 
     assertThat(observer().deliver("test", NUMBERED, this::take)).isZero();
   }
@@ -88,10 +86,9 @@ class StoredSubscriptionsIT extends StoredHistory {
   }
 
   private void append(int first, int count) throws SQLException {
-    new EventAppender(control.dataSource())
-        .append(
-            IntStream.range(first, first + count)
-                .mapToObj(number -> EventContent.of(events.numbered(number)))
-                .toList());
+    appender.append(
+        IntStream.range(first, first + count)
+            .mapToObj(number -> EventContent.of(events.numbered(number)))
+            .toList());
   }
 }

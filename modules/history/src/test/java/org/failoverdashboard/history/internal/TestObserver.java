@@ -1,9 +1,17 @@
 package org.failoverdashboard.history.internal;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.history.api.events.Durability;
 import org.failoverdashboard.history.api.events.EventBacklog;
@@ -23,13 +31,14 @@ import org.failoverdashboard.history.internal.events.StoredEvents;
 import org.failoverdashboard.history.internal.incidents.StoredIncidents;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** History as one observer runs it, put together as in the container. */
 final class TestObserver implements AutoCloseable {
+  static final JsonMapper JSON = JsonMapper.builder().addModule(new JavaTimeModule()).build();
+
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Time TIME = new SystemTime();
 
@@ -74,8 +83,16 @@ final class TestObserver implements AutoCloseable {
     await(() -> recording.status().storing() && recording.status().waiting() == 0);
   }
 
-  static ControlDatabase migrated() {
-    return new ReadyDatabase();
+  /** Every incident as bytes, those in memory and those that only the store holds. */
+  Map<UUID, String> incidentsAsJson() throws JsonProcessingException {
+    Map<UUID, String> all = new TreeMap<>();
+    for (Incident incident : incidents.page(null, 500)) {
+      all.put(incident.id(), JSON.writeValueAsString(incident));
+    }
+    for (Incident incident : incidents.recent(500)) {
+      assertThat(JSON.writeValueAsString(incident)).isEqualTo(all.get(incident.id()));
+    }
+    return all;
   }
 
   static void await(BooleanSupplier condition) {

@@ -3,14 +3,13 @@ package org.failoverdashboard.lab.writers;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -39,7 +38,7 @@ class LocalWritersIT {
       assertThat(cluster.await(() -> !rows(writers, old).isEmpty())).isTrue();
       assertThat(rows(writers, other)).isEmpty();
 
-      execute(other, "SELECT pg_promote()");
+      Sql.on(other).execute("SELECT pg_promote()");
       assertThat(cluster.await(() -> !rows(writers, other).isEmpty())).isTrue();
       int before = rows(writers, old).size();
       assertThat(cluster.await(() -> rows(writers, old).size() > before)).isTrue();
@@ -78,22 +77,8 @@ class LocalWritersIT {
     return waiting(node) > 0;
   }
 
-  private static int waiting(LabNode node) {
-    String question = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        var row = statement.executeQuery(question)) {
-      row.next();
-      return row.getInt(1);
-    } catch (SQLException e) {
-      throw new AssertionError(e);
-    }
-  }
-
-  private static void execute(LabNode node, String command) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
+  private static long waiting(LabNode node) {
+    return Sql.on(node)
+        .number("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
   }
 }

@@ -12,14 +12,12 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +34,8 @@ import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
+import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -67,8 +67,7 @@ class BackupIT {
 
   @BeforeAll
   void backUp() throws Exception {
-    directory = Files.createTempDirectory("failover-backup");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    directory = Directories.passable("failover-backup");
     server = new ControlPostgres(directory).server();
     control = source("postgres");
     fill();
@@ -202,16 +201,16 @@ class BackupIT {
   void aPauseThatWasToEndByItselfLastsUntilSomebodyResumesTheCluster() throws Exception {
     DataSource source = newDatabase();
     Flyway.configure().dataSource(source).load().migrate();
-    execute(
-        source,
-        """
-        insert into cluster (id, name, policy, paused, paused_kind, paused_by, paused_at,
-                             paused_reason, paused_until)
-        values (gen_random_uuid(), 'orders', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
-                'New disks', '2026-11-24 13:00Z'),
-               (gen_random_uuid(), 'billing', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
-                'Moved by hand', null)\
-        """);
+    Sql.on(source)
+        .execute(
+            """
+            insert into cluster (id, name, policy, paused, paused_kind, paused_by, paused_at,
+                                 paused_reason, paused_until)
+            values (gen_random_uuid(), 'orders', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
+                    'New disks', '2026-11-24 13:00Z'),
+                   (gen_random_uuid(), 'billing', '{}', true, 'person', 'ann', '2026-11-24 11:00Z',
+                    'Moved by hand', null)\
+            """);
     Path backup = directory.resolve("timed.backup");
     RestorePause pause = pause(new BackupWriter(source).write(backup, NOW));
 
@@ -345,8 +344,9 @@ class BackupIT {
   void aBackupOfTheFirstReleaseThatTookAnyIsRestored() throws Exception {
     DataSource first = newDatabase();
     Flyway.configure().dataSource(first).target("80").load().migrate();
-    execute(
-        first, "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
+    Sql.on(first)
+        .execute(
+            "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
     Path backup = directory.resolve("first.backup");
     RestorePause pause = pause(new BackupWriter(first).write(backup, NOW));
 
@@ -389,15 +389,8 @@ class BackupIT {
 
   private DataSource newDatabase() throws SQLException {
     String name = "restored_" + ++databases;
-    execute(control, "create database " + name);
+    Sql.on(control).execute("create database " + name);
     return source(name);
-  }
-
-  private static void execute(DataSource source, String sql) throws SQLException {
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   private Path changed(String name, String entry, UnaryOperator<String> change) throws Exception {
@@ -423,20 +416,12 @@ class BackupIT {
     }
   }
 
-  private static List<String> rows(DataSource source, String table) throws SQLException {
+  private static List<String> rows(DataSource source, String table) {
     return texts(source, "select t::text from " + table + " t order by 1");
   }
 
-  private static List<String> texts(DataSource source, String sql) throws SQLException {
-    List<String> texts = new ArrayList<>();
-    try (Connection connection = source.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      while (rows.next()) {
-        texts.add(rows.getString(1));
-      }
-    }
-    return texts;
+  private static List<String> texts(DataSource source, String sql) {
+    return Sql.on(source).texts(sql);
   }
 
   private DataSource source(String database) {

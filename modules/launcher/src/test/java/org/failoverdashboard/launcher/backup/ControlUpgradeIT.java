@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.Statement;
@@ -23,6 +22,8 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.launcher.TestEnvironment;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -59,8 +60,7 @@ final class ControlUpgradeIT {
 
   @BeforeEach
   void fillEarlierVersion() throws Exception {
-    directory = Files.createTempDirectory("failover-upgrade");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    directory = Directories.passable("failover-upgrade");
     cache = directory.resolve("cache");
     control = directory.resolve("control");
     copy = directory.resolve("control.17");
@@ -74,11 +74,10 @@ final class ControlUpgradeIT {
     try (PostgresServer server = new PostgresServer(present.installedIn(programs), TIME);
         Archive archive = Archive.open(BACKUP)) {
       server.start();
-      try (Connection connection = server.connect("postgres");
-          Statement statement = connection.createStatement()) {
-        statement.execute("create role failover login password 'secret'");
-        statement.execute("create database failover owner failover");
-      }
+      Sql.on(server, "postgres")
+          .execute(
+              "create role failover login password 'secret'",
+              "create database failover owner failover");
       new Loader(archive, source(server, "failover", "secret")).load(asItIs -> {});
       server.stop(StopMode.FAST);
     }

@@ -2,12 +2,11 @@ package org.failoverdashboard.launcher.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.ControlServer;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.Start;
 import org.failoverdashboard.launcher.TestEnvironment;
@@ -21,8 +20,7 @@ final class RestoreIT {
 
   @Test
   void whatWasRestoredIsBackedUpBeforeTheProgramHasStarted() throws Exception {
-    Path directory = Files.createTempDirectory("failover-restore");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    Path directory = Directories.passable("failover-restore");
     Path data = directory.resolve("data");
     Environment environment = TestEnvironment.here();
     try (Archive archive = Archive.open(BACKUP)) {

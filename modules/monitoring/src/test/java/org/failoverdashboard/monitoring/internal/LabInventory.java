@@ -1,17 +1,12 @@
 package org.failoverdashboard.monitoring.internal;
 
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.UUID;
 import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.ServerTls;
 import org.failoverdashboard.regions.api.policy.Policy;
 
@@ -21,21 +16,8 @@ final class LabInventory extends FixedInventory {
   private volatile ServerTls tls = ServerTls.WHERE_OFFERED;
 
   LabInventory(LabCluster lab, Policy policy) {
-    super(cluster(lab, policy));
+    super(Nodes.cluster(new ClusterId(Nodes.id(lab.name())), lab, policy, lab.nodes().getFirst()));
     this.credentials = lab.observer();
-  }
-
-  private static Cluster cluster(LabCluster lab, Policy policy) {
-    List<Node> nodes = lab.nodes().stream().map(LabInventory::node).toList();
-    return new Cluster(
-        new ClusterId(id(lab.name())),
-        lab.name(),
-        policy,
-        nodes,
-        1,
-        nodes.getFirst().id(),
-        false,
-        1);
   }
 
   Cluster cluster() {
@@ -58,21 +40,5 @@ final class LabInventory extends FixedInventory {
   @Override
   public Credentials credentials(NodeId node) {
     return credentials;
-  }
-
-  private static Node node(LabNode node) {
-    return new Node(
-        new NodeId(id(node.name())),
-        node.name(),
-        node.region(),
-        node.address(),
-        node.replicationAddress(),
-        Promotion.ALLOWED,
-        0,
-        false);
-  }
-
-  private static UUID id(String name) {
-    return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -82,17 +83,10 @@ class MonitorsIT {
     watched.await(_ -> ownSessions(watched.standby()) == 2);
   }
 
-  private static int ownSessions(LabNode node) {
+  private static long ownSessions(LabNode node) {
     String own =
         "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(own)) {
-      row.next();
-      return row.getInt(1);
-    } catch (SQLException failure) {
-      throw new AssertionError("asking " + node.name(), failure);
-    }
+    return Sql.on(node).number(own);
   }
 
   @RepeatedTest(5)

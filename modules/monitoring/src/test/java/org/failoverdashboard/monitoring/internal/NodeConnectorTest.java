@@ -8,11 +8,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.SQLException;
 import java.util.UUID;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.junit.jupiter.api.Test;
@@ -39,9 +38,7 @@ class NodeConnectorTest {
   }
 
   private FailureKind kind(HostPort address) {
-    Node node =
-        new Node(
-            new NodeId(new UUID(0, 1)), "eu", "eu", address, address, Promotion.ALLOWED, 0, false);
+    Node node = Nodes.node(new UUID(0, 1), "eu", "eu", address);
     SQLException failure =
         catchThrowableOfType(SQLException.class, () -> new NodeConnector(inventory).open(node));
     return ConnectionFailures.of(failure).kind();

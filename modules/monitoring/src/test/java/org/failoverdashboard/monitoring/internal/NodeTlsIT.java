@@ -6,14 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -132,17 +130,10 @@ class NodeTlsIT {
   }
 
   private static long sessions(LabNode node, String which) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
-                    + " where application_name = 'failover-dashboard' and "
-                    + which)) {
-      row.next();
-      return row.getLong(1);
-    } catch (SQLException failure) {
-      throw new AssertionError(failure);
-    }
+    return Sql.on(node)
+        .number(
+            "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
+                + " where application_name = 'failover-dashboard' and "
+                + which);
   }
 }

@@ -16,6 +16,7 @@ import java.time.Instant;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
@@ -300,12 +301,7 @@ final class ProbeIT {
             .formatted(
                 sql.replace("current_setting('cluster_name')", "'a copy'"),
                 conninfo.replace("'", "''"));
-    try (Connection connection = connect(lab, 1);
-        Statement settings = connection.createStatement();
-        ResultSet row = settings.executeQuery(query)) {
-      row.next();
-      return row.getString(1);
-    }
+    return new Sql(() -> connect(lab, 1)).text(query);
   }
 
   @Test

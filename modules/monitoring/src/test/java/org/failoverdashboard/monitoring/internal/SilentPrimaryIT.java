@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.AfterAll;
@@ -128,14 +129,7 @@ class SilentPrimaryIT {
   }
 
   private String setting(LabNode node) {
-    try (var connection = node.server().connect("postgres");
-        var statement = connection.createStatement();
-        var row = statement.executeQuery("show wal_receiver_timeout")) {
-      row.next();
-      return row.getString(1);
-    } catch (java.sql.SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    return Sql.on(node).text("show wal_receiver_timeout");
   }
 
   private static void report(String what, Duration duration) {

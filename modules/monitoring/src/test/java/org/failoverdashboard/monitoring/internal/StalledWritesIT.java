@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.WedgedDisk;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -138,7 +135,7 @@ class StalledWritesIT {
     System.out.println("two tries of a write: " + least + " bytes of WAL");
     assertThat(least).isBetween(1L, 800L);
     for (LabNode standby : watched.lab.nodes().subList(1, 3)) {
-      assertThat(number(standby, PROBE.formatted("count(*)"))).isZero();
+      assertThat(Sql.on(standby).number(PROBE.formatted("count(*)"))).isZero();
     }
   }
 
@@ -159,17 +156,6 @@ class StalledWritesIT {
   }
 
   private long number(String query) {
-    return number(watched.primary(), query);
-  }
-
-  private static long number(LabNode node, String query) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(query)) {
-      row.next();
-      return row.getLong(1);
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    return Sql.on(watched.primary()).number(query);
   }
 }

@@ -3,9 +3,6 @@ package org.failoverdashboard.monitoring.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +15,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -152,14 +150,7 @@ final class WatchedLab implements AutoCloseable {
   }
 
   void execute(LabNode node, String... commands) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      for (String command : commands) {
-        statement.execute(command);
-      }
-    } catch (SQLException failure) {
-      throw new IllegalStateException(failure);
-    }
+    Sql.on(node).execute(commands);
   }
 
   /** Ends every open connection of the observer and begins anew, as after its own restart. */

@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
@@ -54,12 +55,12 @@ final class WatchingRoleIT {
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
     primary = cluster.nodes().get(0);
     standby = cluster.nodes().get(1);
-    bySuperuser(primary, "create role stranger login password 's'");
-    bySuperuser(primary, Files.readString(SCRIPT));
-    bySuperuser(primary, "create role watcher login password 'w'");
-    bySuperuser(primary, "grant failover_watch to watcher");
-    bySuperuser(primary, "create role actor login password 'a'");
-    bySuperuser(primary, "grant failover_act to actor");
+    Sql.on(primary).execute("create role stranger login password 's'");
+    Sql.on(primary).execute(Files.readString(SCRIPT));
+    Sql.on(primary).execute("create role watcher login password 'w'");
+    Sql.on(primary).execute("grant failover_watch to watcher");
+    Sql.on(primary).execute("create role actor login password 'a'");
+    Sql.on(primary).execute("grant failover_act to actor");
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!mayAct(standby)) {
       assertThat(time.nanoTime() - limit).isNegative();
@@ -138,9 +139,9 @@ final class WatchingRoleIT {
   /** A wait for standbys that was ended is known by its warning alone. */
   @Test
   void whatItsRoleWasToldHidesNoWarningAndEndsNoWait() throws Exception {
-    bySuperuser(primary, "alter role actor set client_min_messages = error");
-    bySuperuser(primary, "alter role actor set statement_timeout = 100");
-    bySuperuser(primary, "alter role actor set synchronous_commit = off");
+    Sql.on(primary).execute("alter role actor set client_min_messages = error");
+    Sql.on(primary).execute("alter role actor set statement_timeout = 100");
+    Sql.on(primary).execute("alter role actor set synchronous_commit = off");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
@@ -162,15 +163,15 @@ final class WatchingRoleIT {
   /** What it assumed instead would stand for "nothing is lost". */
   @Test
   void whatCommitsWaitForIsTheServersOwnOrUnread() throws Exception {
-    bySuperuser(primary, "alter system set synchronous_commit = off");
-    bySuperuser(primary, "select pg_reload_conf()");
-    bySuperuser(primary, "alter role stranger set default_transaction_read_only = on");
+    Sql.on(primary).execute("alter system set synchronous_commit = off");
+    Sql.on(primary).execute("select pg_reload_conf()");
+    Sql.on(primary).execute("alter role stranger set default_transaction_read_only = on");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("stranger", "s", "postgres"));
 
     assertThat(commitAsSeen(inventory)).isEqualTo("off");
 
-    bySuperuser(primary, "alter role stranger set synchronous_commit = on");
+    Sql.on(primary).execute("alter role stranger set synchronous_commit = on");
     assertThat(commitAsSeen(inventory)).isEqualTo(ServerSettings.UNREAD);
   }
 
@@ -192,9 +193,9 @@ final class WatchingRoleIT {
       "standard_conforming_strings = off"
     };
     for (String each : defaults) {
-      bySuperuser(standby, "alter system set " + each);
+      Sql.on(standby).execute("alter system set " + each);
     }
-    bySuperuser(standby, "select pg_reload_conf()");
+    Sql.on(standby).execute("select pg_reload_conf()");
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!isolationOf(standby).equals("serializable")) {
       assertThat(time.nanoTime() - limit).isNegative();
@@ -219,19 +220,15 @@ final class WatchingRoleIT {
     }
   }
 
-  private static String isolationOf(LabNode node) throws SQLException {
-    try (Connection connection = node.server().connect("postgres", "stranger", "s");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("show default_transaction_isolation")) {
-      row.next();
-      return row.getString(1);
-    }
+  private static String isolationOf(LabNode node) {
+    return new Sql(() -> node.server().connect("postgres", "stranger", "s"))
+        .text("show default_transaction_isolation");
   }
 
   /** An observer whose host loses its power says no farewell. */
   @Test
   void aPlaceForAStandbyIsGivenBackSoonAfterWhoeverTookItVanished() throws Exception {
-    bySuperuser(primary, "alter role actor replication");
+    Sql.on(primary).execute("alter role actor replication");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
@@ -258,22 +255,10 @@ final class WatchingRoleIT {
     return DriverManager.getConnection(url, user, password);
   }
 
-  private static boolean mayAct(LabNode node) throws SQLException {
+  private static boolean mayAct(LabNode node) {
     String question =
         "select count(*) from pg_auth_members m join pg_roles r on r.oid = m.member"
             + " where r.rolname = 'actor'";
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
-      row.next();
-      return row.getInt(1) > 0;
-    }
-  }
-
-  private static void bySuperuser(LabNode node, String command) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
+    return Sql.on(node).number(question) > 0;
   }
 }

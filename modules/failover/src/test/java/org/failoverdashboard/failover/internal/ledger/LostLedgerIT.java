@@ -8,6 +8,7 @@ import java.util.Map;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
+import org.failoverdashboard.lab.fixture.PlainSealer;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
 
@@ -81,7 +82,7 @@ final class LostLedgerIT extends TwoObservers {
     ledger.intendCut(claim, Map.of(heir, "host=before"));
     assertThat(ledger.lastUpstream(heir)).isEqualTo("host=before");
 
-    new UpstreamRows(database, new PlainSealing()).note(heir.id(), "host=since");
+    new UpstreamRows(database, new PlainSealer()).note(heir.id(), "host=since");
     assertThat(ledger.lastUpstream(heir)).isEqualTo("host=since");
 
     control.execute("delete from failover");

@@ -3,11 +3,7 @@ package org.failoverdashboard.failover.internal.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -21,12 +17,13 @@ import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.observers.Lease;
 import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.PlainSealer;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -69,7 +66,7 @@ abstract class TwoObservers extends OneCluster {
     return new JdbcLedger(
         database,
         lease.holder(),
-        new PlainSealing(),
+        new PlainSealer(),
         new FixedInventory(),
         lease.holder(),
         recovered::add,
@@ -113,25 +110,6 @@ abstract class TwoObservers extends OneCluster {
   }
 
   long number(String sql) {
-    try (Connection connection = database.getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(sql)) {
-      row.next();
-      return row.getLong(1);
-    } catch (SQLException failure) {
-      throw new AssertionError(failure);
-    }
-  }
-
-  static final class PlainSealing implements Sealer {
-    @Override
-    public byte[] seal(UUID context, String secret) {
-      return secret.getBytes(StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public String open(UUID context, byte[] sealed) {
-      return new String(sealed, StandardCharsets.UTF_8);
-    }
+    return Sql.on(database).number(sql);
   }
 }

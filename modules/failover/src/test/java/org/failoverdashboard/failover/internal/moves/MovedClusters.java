@@ -36,6 +36,7 @@ import org.failoverdashboard.failover.internal.orders.OperationStore;
 import org.failoverdashboard.failover.internal.orders.OrderCheck;
 import org.failoverdashboard.failover.internal.orders.RecordedOrders;
 import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
@@ -49,7 +50,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -262,8 +262,7 @@ abstract class MovedClusters extends ThreeClusters {
 
   private Node declared(String region, int number, UUID id) {
     HostPort address = new HostPort(sharing ? region : region + number, 5432);
-    return new Node(
-        new NodeId(id), region + number, region, address, address, Promotion.ALLOWED, 0, false);
+    return Nodes.node(id, region + number, region, address);
   }
 
   private NodeObservations seen(Node node, boolean primary, boolean lost) {

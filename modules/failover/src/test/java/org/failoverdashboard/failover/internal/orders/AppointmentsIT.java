@@ -31,6 +31,7 @@ import org.failoverdashboard.failover.internal.Lookout;
 import org.failoverdashboard.failover.internal.PassingTime;
 import org.failoverdashboard.failover.internal.observers.Votes;
 import org.failoverdashboard.lab.fixture.FixedInventory;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -45,7 +46,6 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -223,16 +223,7 @@ class AppointmentsIT extends LedCluster {
 
   @Test
   void aPrimaryIsSetToGoHomeOnceANightAndNotAgainWhenThatWasCalledOff() throws SQLException {
-    Node home =
-        new Node(
-            heir.id(),
-            heir.name(),
-            "home",
-            heir.address(),
-            heir.address(),
-            Promotion.ALLOWED,
-            0,
-            false);
+    Node home = Nodes.node(heir.id().value(), heir.name(), "home", heir.address());
     Policy policy =
         Policy.DEFAULT
             .with(PolicyField.REGION_ORDER, List.of("home"))

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.security.SecureRandom;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -91,7 +89,7 @@ class ApprovalsIT extends OneCluster {
   @Test
   void anAnswerIsThereWithItsEventOrNotAtAll() {
     UUID id = place(ANN);
-    history = ApprovalsIT::kill;
+    history = OneCluster::kill;
 
     assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "ann is right"))
         .isInstanceOf(ControlDatabaseException.class);
@@ -100,13 +98,6 @@ class ApprovalsIT extends OneCluster {
 
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
     assertThat(types()).containsExactly("operation.ordered", "operation.awaits_approval");
-  }
-
-  /** The session is killed between the change and its event. */
-  private static void kill(Connection connection, List<DomainEvent> told) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("select pg_terminate_backend(pg_backend_pid())");
-    }
   }
 
   @Test

@@ -3,9 +3,7 @@ package org.failoverdashboard.failover.internal.orders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +69,7 @@ class OperationsIT extends LedCluster {
 
   @Test
   void anOrderIsThereWithItsEventOrNotAtAll() {
-    history = OperationsIT::kill;
+    history = LedCluster::kill;
 
     assertThatThrownBy(() -> orders().place(switchover("heir", "maintenance"), ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class);
@@ -82,7 +80,7 @@ class OperationsIT extends LedCluster {
 
   @Test
   void whoeverCannotOrderAFailoverIsToldHowToHelpThemselves() {
-    history = OperationsIT::kill;
+    history = LedCluster::kill;
 
     Request failover = new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
 
@@ -130,13 +128,6 @@ class OperationsIT extends LedCluster {
       return claim(id);
     } catch (LedgerException failure) {
       throw new SQLException(failure);
-    }
-  }
-
-  /** The session is killed between the change and its event. */
-  private static void kill(Connection connection, List<DomainEvent> told) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("select pg_terminate_backend(pg_backend_pid())");
     }
   }
 

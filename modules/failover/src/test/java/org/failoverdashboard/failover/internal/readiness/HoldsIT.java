@@ -3,7 +3,7 @@ package org.failoverdashboard.failover.internal.readiness;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

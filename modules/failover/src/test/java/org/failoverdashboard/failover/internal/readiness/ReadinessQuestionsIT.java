@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +28,7 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.monitoring.api.observations.Recovery;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
@@ -186,11 +187,7 @@ final class ReadinessQuestionsIT {
   }
 
   private static void insertMany() {
-    try {
-      execute(primary, "insert into busy select generate_series(1, 20000)");
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
-    }
+    Sql.on(primary).execute("insert into busy select generate_series(1, 20000)");
   }
 
   @Test
@@ -290,11 +287,7 @@ final class ReadinessQuestionsIT {
 
   /** A slot on a standby begins with the next one. */
   private static void logSnapshot() {
-    try {
-      execute(primary, "select pg_log_standby_snapshot()");
-    } catch (SQLException e) {
-      throw new IllegalStateException(e);
-    }
+    Sql.on(primary).execute("select pg_log_standby_snapshot()");
   }
 
   @Test

@@ -32,6 +32,7 @@ import org.failoverdashboard.failover.internal.Lookout;
 import org.failoverdashboard.failover.internal.observers.Votes;
 import org.failoverdashboard.failover.internal.orders.OrderCheck;
 import org.failoverdashboard.failover.internal.orders.OrderPreview;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -42,8 +43,6 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.Time;
@@ -310,8 +309,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
 
   private static Node node(String name, int id) {
     HostPort nobody = new HostPort("127.0.0.1", 1);
-    return new Node(
-        new NodeId(new UUID(2, id)), name, "eu", nobody, nobody, Promotion.ALLOWED, 0, false);
+    return Nodes.node(new UUID(2, id), name, "eu", nobody);
   }
 
   private ClusterObserved seen() {

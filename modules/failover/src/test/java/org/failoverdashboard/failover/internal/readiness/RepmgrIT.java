@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +20,9 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,10 +49,7 @@ class RepmgrIT {
             .with(Map.of("shared_preload_libraries", "repmgr"));
     try (PostgresServer server = new PostgresServer(settings, new SystemTime())) {
       server.start();
-      try (Connection connection = server.connect("postgres");
-          Statement statement = connection.createStatement()) {
-        statement.execute("create database ops");
-      }
+      Sql.on(server, "postgres").execute("create database ops");
       Path file = directory.resolve("repmgr.conf");
       Files.writeString(
           file,
@@ -96,16 +92,7 @@ class RepmgrIT {
   }
 
   private static List<String> managers(PostgresServer server) throws SQLException {
-    Node node =
-        new Node(
-            new NodeId(new UUID(0, 1)),
-            "one",
-            "here",
-            server.address(),
-            server.address(),
-            Promotion.ALLOWED,
-            0,
-            false);
+    Node node = Nodes.node(new UUID(0, 1), "one", "here", server.address());
     try (Connection connection = server.connect("postgres")) {
       return ReadinessQuestions.ask(connection, node).all(Kind.MANAGER).map(Fact::name).toList();
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,11 +29,11 @@ import org.failoverdashboard.failover.internal.Lookout;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -196,9 +196,7 @@ final class SettingTrialsIT implements Lookout, Time {
   }
 
   private ClusterObserved seen() {
-    List<Node> nodes = lab.nodes().stream().map(LabServers::node).toList();
-    Cluster cluster =
-        new Cluster(ORDERS, "orders", Policy.DEFAULT, nodes, 1, nodes.getFirst().id(), false, 1);
+    Cluster cluster = Nodes.cluster(ORDERS, lab, Policy.DEFAULT, primary);
     return Lookout.seen(
         cluster,
         Diagnosis.Kind.HEALTHY,

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,6 +34,7 @@ import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.Lookout;
 import org.failoverdashboard.failover.internal.PassingTime;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
@@ -44,7 +44,6 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
@@ -255,15 +254,7 @@ final class FenceKeeperIT extends OldPrimary {
   }
 
   private Node named(String name) {
-    return new Node(
-        new NodeId(UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8))),
-        name,
-        "there",
-        old.address(),
-        old.address(),
-        Promotion.ALLOWED,
-        0,
-        false);
+    return Nodes.node(Nodes.id(name), name, "there", old.address());
   }
 
   /** A cluster whose primary is on the second timeline, and an old one that stands fenced. */

@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -498,10 +499,6 @@ final class JdbcServersIT {
     servers.promote(node(chosen), PATIENCE);
 
     assertThat(chosen.isPrimary()).isTrue();
-  }
-
-  private void awaitSetting(LabNode node, String name, String value) throws SQLException {
-    awaitAnswer(node, "show " + name, value);
   }
 
   @Test

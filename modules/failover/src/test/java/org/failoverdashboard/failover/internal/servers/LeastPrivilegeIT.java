@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.awaitSetting;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -316,9 +317,5 @@ final class LeastPrivilegeIT {
     awaitAnswer(
         standby, "select count(*) from pg_roles where rolname in ('watcher', 'actor')", "2");
     awaitAnswer(standby, "select pg_has_role('actor', 'failover_act', 'usage')", "t");
-  }
-
-  private void awaitSetting(LabNode node, String name, String value) throws SQLException {
-    awaitAnswer(node, "show " + name, value);
   }
 }

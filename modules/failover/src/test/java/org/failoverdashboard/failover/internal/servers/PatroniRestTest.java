@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.StandbyConfig;
 import org.failoverdashboard.core.supervise.orders.Patroni.Answer;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -23,7 +24,6 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -67,16 +67,7 @@ class PatroniRestTest implements Inventory {
   }
 
   private static Node node(String name, int number, String host) {
-    HostPort address = new HostPort(host, 5432);
-    return new Node(
-        new NodeId(new UUID(0, number)),
-        name,
-        "here",
-        address,
-        address,
-        Promotion.ALLOWED,
-        0,
-        false);
+    return Nodes.node(new UUID(0, number), name, "here", new HostPort(host, 5432));
   }
 
   @AfterEach

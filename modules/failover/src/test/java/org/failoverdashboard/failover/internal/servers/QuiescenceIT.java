@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.io.IOException;
 import java.sql.Connection;

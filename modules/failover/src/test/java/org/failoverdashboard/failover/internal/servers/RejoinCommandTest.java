@@ -8,11 +8,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction.Result;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -134,7 +133,6 @@ class RejoinCommandTest {
 
   private static Node node(String name, int number) {
     HostPort address = new HostPort(name + ".example", 5400 + number);
-    NodeId id = new NodeId(new UUID(0, number));
-    return new Node(id, name, "here", address, address, Promotion.ALLOWED, 0, false);
+    return Nodes.node(new UUID(0, number), name, "here", address);
   }
 }

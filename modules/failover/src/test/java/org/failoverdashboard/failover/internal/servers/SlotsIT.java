@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,9 +31,9 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -356,10 +356,7 @@ final class SlotsIT {
   }
 
   private void await(LabNode node, String condition) throws SQLException {
-    long limit = time.nanoTime() + PATIENCE.toNanos();
-    while (!ask(node, condition).equals("t")) {
-      assertThat(time.nanoTime() - limit).as(condition).isNegative();
-    }
+    awaitAnswer(node, condition, "t");
   }
 
   private void tend(LabNode primary) throws Exception {
@@ -379,9 +376,7 @@ final class SlotsIT {
 
   private Cluster clusterOf(LabNode primary, long limit) {
     Policy policy = Policy.DEFAULT.with(PolicyField.SLOT_LIMIT_BYTES, limit);
-    List<Node> nodes = cluster.nodes().stream().map(LabServers::node).toList();
-    ClusterId id = new ClusterId(new UUID(0, 1));
-    return new Cluster(id, "orders", policy, nodes, 1, node(primary).id(), false, 1);
+    return Nodes.cluster(new ClusterId(new UUID(0, 1)), cluster, policy, primary);
   }
 
   private List<String> slotsOf(LabNode node) throws SQLException {

@@ -4,21 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.failover.internal.LabServers.ask;
 import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
 import static org.failoverdashboard.failover.internal.LabServers.execute;
-import static org.failoverdashboard.failover.internal.LabServers.node;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,11 +42,12 @@ import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
 import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.Eventually;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.Gap;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -192,18 +191,8 @@ class SwitchoverIT {
   }
 
   private Switchover switchover(LabCluster lab, LabNode from, LabNode to) throws SQLException {
-    List<Node> nodes = lab.nodes().stream().map(LabServers::node).toList();
     Node primary = node(from);
-    Cluster cluster =
-        new Cluster(
-            new ClusterId(new UUID(0, 1)),
-            lab.name(),
-            Policy.DEFAULT,
-            nodes,
-            1,
-            primary.id(),
-            false,
-            1);
+    Cluster cluster = Nodes.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.DEFAULT, from);
     int timeline = Integer.parseInt(ask(from, "select timeline_id from pg_control_checkpoint()"));
     Electorate electorate =
         new Electorate(
@@ -216,7 +205,8 @@ class SwitchoverIT {
             null);
     Claim claim = new Claim(new UUID(0, 7), new UUID(0, 8), 2, electorate, 1, node(to).id());
     Servers servers =
-        new JdbcServers(new Connections(lab, nodes), node -> false, node -> timeline, time);
+        new JdbcServers(
+            new Connections(lab, cluster.nodes()), node -> false, node -> timeline, time);
     Together together = new VirtualTogether(Thread.ofVirtual().factory());
     Silent report = new Silent();
     Failover failover =
@@ -286,14 +276,8 @@ class SwitchoverIT {
     /** Those acknowledged so far that are not on the node. */
     List<Long> lost(LabNode node) throws SQLException {
       List<Long> promised = List.copyOf(acknowledged);
-      Set<Long> kept = new HashSet<>();
-      try (Connection connection = node.server().connect("app");
-          Statement statement = connection.createStatement();
-          ResultSet row = statement.executeQuery("select id from ticks where id < 0")) {
-        while (row.next()) {
-          kept.add(row.getLong(1));
-        }
-      }
+      Set<Long> kept =
+          Set.copyOf(Sql.on(node.server(), "app").numbers("select id from ticks where id < 0"));
       return promised.stream().filter(row -> !kept.contains(row)).toList();
     }
 

@@ -2,28 +2,28 @@ package org.failoverdashboard.regions.internal.servers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.failover.internal.LabServers.ask;
+import static org.failoverdashboard.failover.internal.LabServers.awaitAnswer;
+import static org.failoverdashboard.failover.internal.LabServers.execute;
+import static org.failoverdashboard.lab.fixture.Nodes.id;
+import static org.failoverdashboard.lab.fixture.Nodes.node;
 
 import jakarta.enterprise.event.Event;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
@@ -36,8 +36,6 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.ServerTls;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -70,7 +68,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 @Tag("slow")
 class ServersOfOthersIT {
   private static final String NAMES = "synchronous_standby_names";
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Actor ANN = Actor.person("ann");
 
   private final Time time = new SystemTime();
@@ -115,8 +112,8 @@ class ServersOfOthersIT {
       execute(node, "alter system reset " + NAMES);
       execute(node, "alter system reset synchronous_commit");
       execute(node, "select pg_reload_conf()");
-      await(node, "show " + NAMES, "");
-      await(node, "show synchronous_commit", "off");
+      awaitAnswer(node, "show " + NAMES, "");
+      awaitAnswer(node, "show synchronous_commit", "off");
     }
   }
 
@@ -185,16 +182,16 @@ class ServersOfOthersIT {
               "postgresql://streamer:what?@" + server + "?sslmode=disable",
               "user=streamer password=what? host=127.0.0.1 port=" + primary().address().port())) {
         set(standby, "primary_conninfo", upstream);
-        await(primary(), streaming(standby.name()), "1");
+        awaitAnswer(primary(), streaming(standby.name()), "1");
 
         runAsPsql(standby, statement);
 
-        await(primary(), streaming(name), "1");
+        awaitAnswer(primary(), streaming(name), "1");
         assertThat(ask(primary(), streaming(standby.name()))).as(upstream).isEqualTo("0");
       }
     } finally {
       set(standby, "primary_conninfo", before);
-      await(primary(), streaming(standby.name()), "1");
+      awaitAnswer(primary(), streaming(standby.name()), "1");
     }
   }
 
@@ -235,14 +232,14 @@ class ServersOfOthersIT {
     assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-ap\")");
     assertThat(cluster.policy().maxLossBytes()).isZero();
     for (LabNode node : lab.nodes().subList(0, 3)) {
-      await(node, "show synchronous_commit", "on");
-      await(node, "show " + NAMES, names);
+      awaitAnswer(node, "show synchronous_commit", "on");
+      awaitAnswer(node, "show " + NAMES, names);
     }
 
     cluster = cluster("eu", "us", "sa").with(cluster.policy());
     names = waiting.introduce("orders", ANN);
     assertThat(names).isEqualTo("ANY 1 (\"orders-eu\", \"orders-us\", \"orders-sa\")");
-    await(primary(), "show " + NAMES, names);
+    awaitAnswer(primary(), "show " + NAMES, names);
 
     set(lab.node("orders-us"), NAMES, "chosen");
     assertThatThrownBy(() -> waiting.introduce("orders", ANN))
@@ -256,8 +253,8 @@ class ServersOfOthersIT {
             "The policy has max_loss_bytes = 7 again.");
     assertThat(cluster.policy().maxLossBytes()).isEqualTo(7);
     for (String node : List.of("orders-eu", "orders-sa")) {
-      await(lab.node(node), "show " + NAMES, "");
-      await(lab.node(node), "show synchronous_commit", "off");
+      awaitAnswer(lab.node(node), "show " + NAMES, "");
+      awaitAnswer(lab.node(node), "show synchronous_commit", "off");
     }
     assertThat(waiting.withdraw("orders", ANN))
         .containsExactly(
@@ -285,12 +282,12 @@ class ServersOfOthersIT {
     String ordered = waiting.introduce("orders", ANN);
     assertThat(ordered).isNotEqualTo(byHand);
     for (LabNode node : servers) {
-      await(node, "show " + NAMES, ordered);
+      awaitAnswer(node, "show " + NAMES, ordered);
     }
     waiting.introduce("orders", ANN);
     waiting.withdraw("orders", ANN);
     for (LabNode node : servers) {
-      await(node, "show " + NAMES, byHand);
+      awaitAnswer(node, "show " + NAMES, byHand);
     }
   }
 
@@ -303,11 +300,11 @@ class ServersOfOthersIT {
     assertThatThrownBy(() -> waiting.withdraw("orders", ANN))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageStartingWith("orders-us is fenced");
-    await(primary(), "show " + NAMES, names);
+    awaitAnswer(primary(), "show " + NAMES, names);
 
     set(lab.node("orders-us"), NAMES, names);
     waiting.withdraw("orders", ANN);
-    await(primary(), "show " + NAMES, "");
+    awaitAnswer(primary(), "show " + NAMES, "");
   }
 
   @Test
@@ -315,7 +312,7 @@ class ServersOfOthersIT {
     LabNode emptied = lab.node("orders-us");
     set(primary(), "synchronous_commit", "off");
     waiting.introduce("orders", ANN);
-    await(primary(), "show synchronous_commit", "on");
+    awaitAnswer(primary(), "show synchronous_commit", "on");
     set(primary(), "synchronous_commit", "remote_apply");
     set(emptied, NAMES, "");
 
@@ -324,9 +321,9 @@ class ServersOfOthersIT {
             "orders-eu has no synchronous_standby_names of ALTER SYSTEM any more.",
             "orders-eu keeps synchronous_commit = 'remote_apply', which was set otherwise.",
             "orders-us has no synchronous_commit of ALTER SYSTEM any more.");
-    await(primary(), "show " + NAMES, "");
+    awaitAnswer(primary(), "show " + NAMES, "");
     assertThat(ask(primary(), "show synchronous_commit")).isEqualTo("remote_apply");
-    await(emptied, "show synchronous_commit", "off");
+    awaitAnswer(emptied, "show synchronous_commit", "off");
   }
 
   private JdbcSynchronousCommits waiting() throws SQLException {
@@ -336,12 +333,10 @@ class ServersOfOthersIT {
     control.setUser(primary().server().settings().superuser());
     control.setPassword(primary().server().settings().password());
     Flyway.configure().dataSource(control).load().migrate();
-    try (Connection connection = control.getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(
-          "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
-              .formatted(cluster.id().value()));
-    }
+    Sql.on(control)
+        .execute(
+            "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
+                .formatted(cluster.id().value()));
     JdbcSynchronousCommits waiting = new JdbcSynchronousCommits();
     waiting.control = control;
     waiting.time = time;
@@ -379,22 +374,6 @@ class ServersOfOthersIT {
         1);
   }
 
-  private static Node node(LabNode node) {
-    return new Node(
-        new NodeId(id(node.name())),
-        node.name(),
-        node.region(),
-        node.address(),
-        node.replicationAddress(),
-        Promotion.ALLOWED,
-        0,
-        false);
-  }
-
-  private static UUID id(String name) {
-    return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-  }
-
   @SuppressWarnings("unchecked") // an event of any type is fired in the same way
   private static <T> T fake(Class<?> type, InvocationHandler answers) {
     return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers);
@@ -403,31 +382,6 @@ class ServersOfOthersIT {
   private void set(LabNode node, String setting, String value) throws SQLException {
     execute(node, "alter system set " + setting + " = '" + value.replace("'", "''") + "'");
     execute(node, "select pg_reload_conf()");
-    await(node, "show " + setting, value);
-  }
-
-  private void await(LabNode node, String question, String answer) throws SQLException {
-    long limit = time.nanoTime() + PATIENCE.toNanos();
-    while (!answer.equals(ask(node, question))) {
-      assertThat(time.nanoTime() - limit)
-          .as("%s on %s: %s", question, node.name(), ask(node, question))
-          .isNegative();
-    }
-  }
-
-  private static String ask(LabNode node, String question) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(question)) {
-      row.next();
-      return row.getString(1);
-    }
-  }
-
-  private static void execute(LabNode node, String command) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(command);
-    }
+    awaitAnswer(node, "show " + setting, value);
   }
 }

@@ -17,6 +17,7 @@ import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecision.Step;
 import org.failoverdashboard.history.domain.events.PayloadJson;
+import org.failoverdashboard.lab.fixture.Nodes;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -30,8 +31,6 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
@@ -249,8 +248,6 @@ class RedeciderTest {
   }
 
   private static Node node(String name, int number) {
-    HostPort address = new HostPort(name, 5432);
-    return new Node(
-        new NodeId(new UUID(1, number)), name, name, address, address, Promotion.ALLOWED, 0, false);
+    return Nodes.node(new UUID(1, number), name, name, new HostPort(name, 5432));
   }
 }
