@@ -2,11 +2,8 @@ package org.failoverdashboard.web.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.Objects;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,13 +24,13 @@ final class AccessEventsIT {
   private final Visitor admin = new Staff(program).admin();
 
   @BeforeEach
-  void killBetween() throws SQLException {
-    execute(KILL);
+  void killBetween() {
+    Programs.control(program).execute(KILL);
   }
 
   @AfterEach
-  void killNoMore() throws SQLException {
-    execute("drop function if exists kill_between() cascade");
+  void killNoMore() {
+    Programs.control(program).execute("drop function if exists kill_between() cascade");
   }
 
   @Test
@@ -53,12 +50,5 @@ final class AccessEventsIT {
     assertThat(admin.rest("POST", "/keys", key).statusCode()).isGreaterThanOrEqualTo(500);
 
     assertThat(admin.rest("GET", "/keys", "").body()).doesNotContain("traceless");
-  }
-
-  private void execute(String sql) throws SQLException {
-    try (Connection connection = Objects.requireNonNull(program.database()).connect("failover");
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

@@ -3,20 +3,16 @@ package org.failoverdashboard.web.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.SoftAssertions;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.AccessRule.Way;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -57,15 +53,7 @@ final class DatabaseAwayIT {
 
   private Program start() {
     return Program.start(
-        new ProgramSettings(
-            Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
-            system.directory("database-away"),
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
-            Map.of(),
-            false,
-            true),
-        system.time());
+        Programs.fresh(system.directory("database-away"), Map.of()), system.time());
   }
 
   @BeforeAll
@@ -194,11 +182,8 @@ final class DatabaseAwayIT {
     system.await("it to write again", () -> writes() ? Optional.of("") : Optional.empty());
   }
 
-  private void execute(String sql) throws SQLException {
-    try (Connection connection = database.connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
+  private void execute(String sql) {
+    Sql.on(database, "postgres").execute(sql);
   }
 
   /** Its host is there and does not answer: nobody waits for long. */

@@ -227,19 +227,11 @@ final class EveryCellIT {
             .await(
                 "the event",
                 () -> {
-                  String found = deniedEvents();
+                  String found = staff.events(100);
                   return found.contains("drill") ? Optional.of(found) : Optional.empty();
                 });
 
     assertThat(events).contains("cell.viewer may not POST /clusters/{name}/drill");
-  }
-
-  private String deniedEvents() {
-    try {
-      return staff.admin().rest("GET", "/events?stream=access&limit=100", "").body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
   }
 
   @Test

@@ -3,12 +3,9 @@ package org.failoverdashboard.web.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
@@ -60,14 +57,9 @@ final class GivenPasswordIT {
     return answer.statusCode() == 401 ? Optional.of(answer.body()) : Optional.empty();
   }
 
-  private void givenLongAgo() throws SQLException {
-    try (Connection connection = Objects.requireNonNull(program.database()).connect("failover");
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "update person set password_ends_at = password_ends_at - interval '8 days'"
-                    + " where name = ?")) {
-      statement.setString(1, NAME);
-      assertThat(statement.executeUpdate()).isEqualTo(1);
-    }
+  private void givenLongAgo() {
+    String earlier =
+        "update person set password_ends_at = password_ends_at - interval '8 days' where name = ?";
+    assertThat(Programs.control(program).update(earlier, NAME)).isEqualTo(1);
   }
 }

@@ -6,13 +6,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URI;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Base64;
-import java.util.Objects;
 import java.util.Optional;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.elsewhere.OtherServer;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterAll;
@@ -152,10 +149,7 @@ final class MicroProfileJwtIT {
     return program.uri().resolve("/.well-known/jwks.json");
   }
 
-  private void control(String change) throws SQLException {
-    try (Connection connection = Objects.requireNonNull(program.database()).connect("failover");
-        Statement statement = connection.createStatement()) {
-      assertThat(statement.executeUpdate(change)).isEqualTo(1);
-    }
+  private void control(String change) {
+    assertThat(Programs.control(program).update(change)).isEqualTo(1);
   }
 }

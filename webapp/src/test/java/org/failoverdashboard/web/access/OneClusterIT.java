@@ -3,7 +3,6 @@ package org.failoverdashboard.web.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,12 +55,15 @@ final class OneClusterIT {
           .isBetween(200, 204);
     }
     operation = id(admin.rest("POST", "/clusters/catalog/switchover", WHY).body());
-    await(
-        "the switchover",
-        () -> admin.rest("GET", "/operations/" + operation, "").body().contains("\"COMPLETED\""));
-    await(
-        "the end of the incident",
-        () -> admin.rest("GET", "/incidents?limit=1", "").body().contains("\"RESOLVED\""));
+    RunningSystem.get()
+        .until(
+            "the switchover",
+            () ->
+                admin.rest("GET", "/operations/" + operation, "").body().contains("\"COMPLETED\""));
+    RunningSystem.get()
+        .until(
+            "the end of the incident",
+            () -> admin.rest("GET", "/incidents?limit=1", "").body().contains("\"RESOLVED\""));
     incident = id(admin.rest("GET", "/incidents?limit=1", "").body());
   }
 
@@ -149,11 +151,12 @@ final class OneClusterIT {
 
   @Test
   void notAByteOfAnotherIsPushed() throws Exception {
-    await(
-        "the same event at both",
-        () ->
-            listening.all().indexOf("Seen by all") > 0
-                && listeningToAll.all().indexOf("\"RESOLVED\"") > 0);
+    RunningSystem.get()
+        .until(
+            "the same event at both",
+            () ->
+                listening.all().indexOf("Seen by all") > 0
+                    && listeningToAll.all().indexOf("\"RESOLVED\"") > 0);
 
     assertThat(listeningToAll.all().toString()).contains(OTHERS);
     assertThat(listening.all().toString()).doesNotContain(OTHERS);
@@ -193,14 +196,5 @@ final class OneClusterIT {
     Matcher found = ID.matcher(body);
     assertThat(found.find()).as(body).isTrue();
     return found.group(1);
-  }
-
-  /** Asks whether it is so. */
-  private interface Question {
-    boolean asked() throws Exception;
-  }
-
-  private static void await(String what, Question question) throws Exception {
-    RunningSystem.get().await(what, () -> question.asked() ? Optional.of(true) : Optional.empty());
   }
 }

@@ -6,13 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,8 +106,8 @@ final class OwnSessionsIT {
     usedLast(here, "119 minutes");
     usedLast(elsewhere, "131 minutes");
 
-    RunningSystem.get().await("the end of what nobody uses", () -> out(elsewhere));
-    RunningSystem.get().await("that the open page was kept as use", this::usedNow);
+    RunningSystem.get().until("the end of what nobody uses", () -> out(elsewhere));
+    RunningSystem.get().until("that the open page was kept as use", this::usedNow);
 
     assertThat(watched.closed()).isNotDone();
     here.forget(Browser.ACCESS);
@@ -118,36 +115,21 @@ final class OwnSessionsIT {
   }
 
   /** Whether not even the access token counts any more. */
-  private static Optional<Boolean> out(Browser browser) throws IOException, InterruptedException {
-    return browser.get(ME).statusCode() == 401 ? Optional.of(true) : Optional.empty();
+  private static boolean out(Browser browser) throws IOException, InterruptedException {
+    return browser.get(ME).statusCode() == 401;
   }
 
-  private Optional<Boolean> usedNow() {
-    try (Connection connection = control();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "select used_at > now() - interval '5 minutes' from person_session where id ="
-                    + " cast(? as uuid)")) {
-      statement.setString(1, id(here));
-      try (var row = statement.executeQuery()) {
-        row.next();
-        return row.getBoolean(1) ? Optional.of(true) : Optional.empty();
-      }
-    } catch (SQLException e) {
-      throw new AssertionError(e);
-    }
+  private boolean usedNow() {
+    String recent =
+        "select used_at > now() - interval '5 minutes' from person_session where id = '%s'";
+    return Programs.control(program).holds(recent.formatted(id(here)));
   }
 
-  private void usedLast(Browser browser, String ago) throws SQLException {
-    try (Connection connection = control();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "update person_session set used_at = now() - cast(? as interval)"
-                    + " where id = cast(? as uuid)")) {
-      statement.setString(1, ago);
-      statement.setString(2, id(browser));
-      assertThat(statement.executeUpdate()).isEqualTo(1);
-    }
+  private void usedLast(Browser browser, String ago) {
+    String earlier =
+        "update person_session set used_at = now() - cast(? as interval)"
+            + " where id = cast(? as uuid)";
+    assertThat(Programs.control(program).update(earlier, ago, id(browser))).isEqualTo(1);
   }
 
   private static String id(Browser browser) {
@@ -169,20 +151,10 @@ final class OwnSessionsIT {
     }
   }
 
-  private Connection control() throws SQLException {
-    return Objects.requireNonNull(program.database()).connect("failover");
-  }
-
   private void told(String words) {
     RunningSystem.get()
-        .await("the event", () -> Optional.of(events()).filter(events -> events.contains(words)));
-  }
-
-  private String events() {
-    try {
-      return staff.admin().rest("GET", "/events?stream=access&limit=200", "").body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+        .await(
+            "the event",
+            () -> Optional.of(staff.events(200)).filter(events -> events.contains(words)));
   }
 }

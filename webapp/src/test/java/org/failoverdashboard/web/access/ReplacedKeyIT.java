@@ -11,11 +11,11 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.embedded.ControlServer;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,15 +35,7 @@ final class ReplacedKeyIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final Path directory = system.directory("replaced-key");
-  private final ProgramSettings settings =
-      new ProgramSettings(
-          Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
-          directory,
-          PortAllocator.shared().next(),
-          PortAllocator.shared().next(),
-          Map.of(),
-          true,
-          true);
+  private final ProgramSettings settings = Programs.keepingData(directory, Map.of());
 
   @Test
   void nobodyIsSignedOutAndEveryPasswordIsStillKnown() throws Exception {

@@ -11,11 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -57,17 +56,10 @@ final class SecretsInLogsIT {
   void logsInJsonHoldNoneEither() throws Exception {
     RunningSystem system = RunningSystem.get();
     Path directory = system.directory("json");
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath();
     Program program =
         Program.start(
-            new ProgramSettings(
-                repository.normalize(),
-                directory,
-                PortAllocator.shared().next(),
-                PortAllocator.shared().next(),
-                Map.of("FAILOVER_LOG_FORMAT", "json", "FAILOVER_LOG_LEVEL", "INFO"),
-                false,
-                true),
+            Programs.fresh(
+                directory, Map.of("FAILOVER_LOG_FORMAT", "json", "FAILOVER_LOG_LEVEL", "INFO")),
             system.time());
     try {
       program.awaitReady();

@@ -2,19 +2,15 @@ package org.failoverdashboard.web.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jose4j.jwa.AlgorithmConstraints;
 import org.jose4j.jwa.AlgorithmConstraints.ConstraintType;
@@ -156,57 +152,32 @@ final class SessionsIT {
 
   @Test
   void refreshTokensAndKeysAreNotStoredAsTheyAre() throws Exception {
-    try (Connection connection = control();
-        Statement statement = connection.createStatement();
-        var row =
-            statement.executeQuery(
-                "select (select count(*) from refresh_token where hash like '%.%'),"
-                    + " (select count(*) from signing_key)")) {
-      row.next();
-      assertThat(row.getLong(1)).isZero();
-      assertThat(row.getLong(2)).isPositive();
-    }
+    Sql control = Programs.control(program);
+    assertThat(control.number("select count(*) from refresh_token where hash like '%.%'")).isZero();
+    assertThat(control.number("select count(*) from signing_key")).isPositive();
   }
 
   /** As if it had been a minute ago that the tokens of this person were used. */
-  private void usedLongAgo() throws SQLException {
-    try (Connection connection = control();
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "update refresh_token set used_at = used_at - interval '1 minute'"
-                    + " where session in (select id from person_session where person = ?)")) {
-      statement.setString(1, "session.jane");
-      statement.executeUpdate();
-    }
+  private void usedLongAgo() {
+    Programs.control(program)
+        .update(
+            "update refresh_token set used_at = used_at - interval '1 minute'"
+                + " where session in (select id from person_session where person = ?)",
+            "session.jane");
   }
 
-  private long refreshTokens() throws SQLException {
-    try (Connection connection = control();
-        Statement statement = connection.createStatement();
-        var row =
-            statement.executeQuery(
-                "select count(*) from refresh_token where session ="
-                    + " (select id from person_session where person = 'session.jane'"
-                    + " order by ends_at desc limit 1)")) {
-      row.next();
-      return row.getLong(1);
-    }
-  }
-
-  private Connection control() throws SQLException {
-    return Objects.requireNonNull(program.database()).connect("failover");
+  private long refreshTokens() {
+    return Programs.control(program)
+        .number(
+            "select count(*) from refresh_token where session ="
+                + " (select id from person_session where person = 'session.jane'"
+                + " order by ends_at desc limit 1)");
   }
 
   private String told(String type) {
     return RunningSystem.get()
-        .await("the event", () -> Optional.of(events()).filter(events -> events.contains(type)));
-  }
-
-  private String events() {
-    try {
-      return staff.admin().rest("GET", "/events?stream=access&limit=200", "").body();
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+        .await(
+            "the event",
+            () -> Optional.of(staff.events(200)).filter(events -> events.contains(type)));
   }
 }

@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -67,11 +66,11 @@ final class SlowSendersIT {
     int many = 5 * AWAITED;
     open(many, form(path));
 
-    system.await(
+    system.until(
         "the refusal of all but a few",
         () -> {
           slow.removeIf(SlowSendersIT::isRefused);
-          return slow.size() <= AWAITED ? Optional.of(true) : Optional.empty();
+          return slow.size() <= AWAITED;
         });
   }
 
@@ -106,10 +105,9 @@ final class SlowSendersIT {
     open(MANY / 10, HEADERS);
     open(MANY / 10, BODY);
 
-    system.await(
+    system.until(
         "the end of those who send nothing more",
-        () ->
-            slow.stream().allMatch(SlowSendersIT::isCutOff) ? Optional.of(true) : Optional.empty());
+        () -> slow.stream().allMatch(SlowSendersIT::isCutOff));
   }
 
   private void othersAreAnswered() throws Exception {

@@ -25,6 +25,15 @@ final class Staff {
     return admin;
   }
 
+  /** The newest events of the stream {@code access}, as text. */
+  String events(int limit) {
+    try {
+      return admin.rest("GET", "/events?stream=access&limit=" + limit, "").body();
+    } catch (IOException | InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   /** Somebody who has to change the password yet. */
   Visitor hire(String name, String... grants) throws IOException, InterruptedException {
     admin.rest("DELETE", "/people/" + name, "");

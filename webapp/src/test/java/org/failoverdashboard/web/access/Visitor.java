@@ -8,11 +8,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.failoverdashboard.web.Programs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +27,7 @@ record Visitor(String name, URI base, @Nullable String authorization) {
   }
 
   static Visitor of(String name, String password, URI base) {
-    byte[] pair = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return new Visitor(name, base, "Basic " + Base64.getEncoder().encodeToString(pair));
+    return new Visitor(name, base, Programs.basic(name, password));
   }
 
   /** With a body in JSON, unless the method has none. */

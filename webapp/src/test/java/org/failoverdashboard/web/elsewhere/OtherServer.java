@@ -1,7 +1,6 @@
 package org.failoverdashboard.web.elsewhere;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -13,10 +12,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RunAs;
+import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
@@ -103,10 +103,7 @@ public final class OtherServer implements AutoCloseable {
 
   /** As the program's own server is started, see {@code LibertyServer}. */
   private static ChildProcess launch(Path directory) throws IOException {
-    Path home =
-        Path.of(System.getProperty("failover.repository", ".."), "webapp/target/wlp")
-            .toAbsolutePath()
-            .normalize();
+    Path home = Programs.REPOSITORY.resolve("webapp/target/wlp");
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -164,10 +161,6 @@ public final class OtherServer implements AutoCloseable {
   @Override
   public void close() {
     process.killTree();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.failoverdashboard.web.Programs;
 
 /** The stored samples of events of the module history: which fields those of a type have. */
 final class EventSamples {
@@ -22,7 +23,7 @@ final class EventSamples {
   private EventSamples() {}
 
   static EventSamples read() {
-    Path folder = repository().resolve("modules/history/src/test/resources");
+    Path folder = Programs.REPOSITORY.resolve("modules/history/src/test/resources");
     EventSamples samples = new EventSamples();
     try {
       for (String file : List.of("events-v1.jsonl", "event-samples-v1.jsonl")) {
@@ -37,10 +38,6 @@ final class EventSamples {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  static Path repository() {
-    return Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();
   }
 
   private void add(JsonNode event) throws IOException {

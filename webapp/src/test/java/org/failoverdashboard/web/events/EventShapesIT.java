@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
@@ -61,14 +62,8 @@ class EventShapesIT {
   }
 
   private Optional<String> recorded(String type) {
-    try (Connection connection = connect();
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery("select type from event where type = '" + type + "' limit 1")) {
-      return row.next() ? Optional.of(type) : Optional.empty();
-    } catch (SQLException e) {
-      throw new AssertionError(e);
-    }
+    String query = "select type from event where type = '" + type + "' limit 1";
+    return new Sql(this::connect).texts(query).stream().findFirst();
   }
 
   private Connection connect() throws SQLException {

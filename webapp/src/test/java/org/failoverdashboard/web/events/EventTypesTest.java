@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.regions.api.edits.InventoryChange;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -69,7 +70,7 @@ class EventTypesTest {
 
   private static Set<String> constants(Path module) throws IOException {
     Set<String> found = new TreeSet<>();
-    Path classes = EventSamples.repository().resolve(module).resolve("target/classes");
+    Path classes = Programs.REPOSITORY.resolve(module).resolve("target/classes");
     try (Stream<Path> files = Files.walk(classes)) {
       for (Path file : files.filter(each -> each.toString().endsWith(".class")).toList()) {
         for (PoolEntry entry : ClassFile.of().parse(file).constantPool()) {

@@ -3,13 +3,18 @@ package org.failoverdashboard.web.fleet;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Waits for what happens by itself, and watches what must not happen. */
 public record Await(Time time) {
-  static final Duration LIMIT = Duration.ofSeconds(60);
+  public static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(50);
+
+  /** Whether there is something by now. */
+  @FunctionalInterface
+  public interface Question<T, X extends Exception> {
+    Optional<T> answer() throws X;
+  }
 
   /** Waits until it holds, at most a minute. */
   public void until(String what, BooleanSupplier holds) {
@@ -22,10 +27,11 @@ public record Await(Time time) {
   }
 
   /** Waits until there is an answer, at most that long. */
-  <T> T answer(String what, Duration limit, Supplier<Optional<T>> question) {
+  public <T, X extends Exception> T answer(String what, Duration limit, Question<T, X> question)
+      throws X {
     long end = time.nanoTime() + limit.toNanos();
     while (true) {
-      Optional<T> answer = question.get();
+      Optional<T> answer = question.answer();
       if (answer.isPresent()) {
         return answer.get();
       }

@@ -4,11 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +13,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** The control database of the fleet, and what stands in it: asked past every proxy. */
@@ -138,28 +134,12 @@ final class ControlDatabase implements AutoCloseable {
 
   /** The first column of every row. */
   List<String> rows(String sql) {
-    try (Connection connection = server.connect(NAME);
-        Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(sql)) {
-      List<String> first = new ArrayList<>();
-      while (rows.next()) {
-        first.add(rows.getString(1));
-      }
-      return first;
-    } catch (SQLException e) {
-      throw new AssertionError("asking the control database: " + sql, e);
-    }
+    return Sql.on(server, NAME).texts(sql);
   }
 
   void execute(String database, String sql) {
-    try (Connection connection = server.connect(database);
-        Statement statement = connection.createStatement()) {
-      // It stays possible to end what makes everything read-only.
-      statement.execute("set default_transaction_read_only = off");
-      statement.execute(sql);
-    } catch (SQLException e) {
-      throw new AssertionError("telling the control database: " + sql, e);
-    }
+    // It stays possible to end what makes everything read-only.
+    Sql.on(server, database).execute("set default_transaction_read_only = off", sql);
   }
 
   void stop() {

@@ -2,15 +2,13 @@ package org.failoverdashboard.web.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -21,13 +19,12 @@ import org.junit.jupiter.api.Test;
  * nothing is done, everything is shown, and the failover follows by itself.
  */
 @Tag("long")
-final class ControlDatabaseLostIT {
+final class ControlDatabaseLostIT extends WholeFleet {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(5);
   private static final Duration SLOW = Duration.ofMillis(1_500);
 
-  private final Fleet fleet = Fleet.get();
-
   @AfterEach
+  @Override
   void leaveWhole() {
     if (!fleet.database().server().isRunning()) {
       fleet.database().startAgain();
@@ -54,12 +51,10 @@ final class ControlDatabaseLostIT {
       fleet
           .observers()
           .forEach(it ->
-              fleet
-                  .await()
-                  .always(
-                      it + " to say so all the time",
-                      Duration.ofSeconds(2),
-                      () -> it.degraded("control_database")));
+              await.always(
+                  it + " to say so all the time",
+                  Duration.ofSeconds(2),
+                  () -> it.degraded("control_database")));
 
       slow(SLOW);
       fleet.database().readOnly(false);
@@ -73,43 +68,35 @@ final class ControlDatabaseLostIT {
       fleet
           .observers()
           .forEach(it ->
-              fleet
-                  .await()
-                  .until(
-                      it + " to say that all is well with the control database",
-                      () -> !it.degraded("control_database")));
+              await.until(
+                  it + " to say that all is well with the control database",
+                  () -> !it.degraded("control_database")));
     }
   }
 
   private void awaitDegraded() {
     for (FleetObserver observer : fleet.observers()) {
-      fleet
-          .await()
-          .until(
-              observer + " to say that the control database is gone",
-              () -> observer.degraded("control_database"));
+      await.until(
+          observer + " to say that the control database is gone",
+          () -> observer.degraded("control_database"));
     }
   }
 
   /** No standby was touched, and every observer goes on showing the dead primary. */
   private void nothingIsDone(String how, LabNode killed, Map<String, String> upstreams) {
     for (FleetObserver observer : fleet.observers()) {
-      fleet
-          .await()
-          .until(
-              observer + " to show a dead primary while the control database is " + how,
-              () -> observer.says(Fleet.ORDERS, "PRIMARY_DEAD"));
+      await.until(
+          observer + " to show a dead primary while the control database is " + how,
+          () -> observer.says(Fleet.ORDERS, "PRIMARY_DEAD"));
     }
-    fleet
-        .await()
-        .always(
-            "nobody is touched while the control database is " + how,
-            LONG_ENOUGH,
-            () ->
-                fleet.orders().nodes().stream().noneMatch(LabNode::isPrimary)
-                    && upstreams(killed).equals(upstreams)
-                    && fleet.observers().stream()
-                        .allMatch(it -> it.says(Fleet.ORDERS, "PRIMARY_DEAD")));
+    await.always(
+        "nobody is touched while the control database is " + how,
+        LONG_ENOUGH,
+        () ->
+            fleet.orders().nodes().stream().noneMatch(LabNode::isPrimary)
+                && upstreams(killed).equals(upstreams)
+                && fleet.observers().stream()
+                    .allMatch(it -> it.says(Fleet.ORDERS, "PRIMARY_DEAD")));
   }
 
   private void slow(Duration oneWay) {
@@ -128,13 +115,6 @@ final class ControlDatabaseLostIT {
   }
 
   private static String upstream(LabNode node) {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery("show primary_conninfo")) {
-      row.next();
-      return row.getString(1);
-    } catch (SQLException e) {
-      throw new AssertionError("asking " + node.name(), e);
-    }
+    return Sql.on(node).text("show primary_conninfo");
   }
 }

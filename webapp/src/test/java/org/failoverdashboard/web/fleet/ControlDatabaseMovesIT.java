@@ -19,6 +19,7 @@ import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,7 +101,7 @@ final class ControlDatabaseMovesIT {
     PortAllocator ports = PortAllocator.shared();
     LibertySettings build =
         LibertySettings.ofBuild(
-            Fleet.REPOSITORY, directory.resolve("one"), ports.next(), ports.next());
+            Programs.REPOSITORY, directory.resolve("one"), ports.next(), ports.next());
     return new LibertyServer(
         new LibertySettings(
             build.home(),

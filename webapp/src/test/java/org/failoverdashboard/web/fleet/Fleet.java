@@ -6,16 +6,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.RedisServer;
@@ -26,10 +23,12 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.control.LabControl;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 
 /**
  * Three observers, each a Liberty with the built WAR, at one control database and one Redis. They
@@ -45,10 +44,7 @@ final class Fleet {
   /** Three at once on two cores. */
   private static final Duration START_LIMIT = Duration.ofMinutes(10);
 
-  static final Path REPOSITORY =
-      Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();
-
-  private final Path directory = directory();
+  private final Path directory = Directories.passable("failover-fleet");
   private final Time time = new SystemTime();
   private final Await await = new Await(time);
   private final ProgramSecrets secrets = ProgramSecrets.in(directory);
@@ -61,7 +57,7 @@ final class Fleet {
   private int networks = FIRST_NETWORK;
 
   /**
-   * @param build what its observers run, as {@link #REPOSITORY} has it, or a release
+   * @param build what its observers run, as {@link Programs#REPOSITORY} has it, or a release
    */
   Fleet(Path build) {
     keyStore = KeyStoreFile.make(directory.resolve("key.p12"), secrets.redisPassword());
@@ -91,7 +87,7 @@ final class Fleet {
 
   /** Holds the one there is; initialised when the first test asks. */
   private static final class Holder {
-    private static final Fleet FLEET = new Fleet(REPOSITORY);
+    private static final Fleet FLEET = new Fleet(Programs.REPOSITORY);
   }
 
   static Fleet get() {
@@ -141,7 +137,7 @@ final class Fleet {
 
   /** Starts one more, with a network of its own; nobody else is told. It comes up by itself. */
   FleetObserver add(String name) {
-    return add(name, REPOSITORY);
+    return add(name, Programs.REPOSITORY);
   }
 
   private FleetObserver add(String name, Path build) {
@@ -256,26 +252,12 @@ final class Fleet {
     }
   }
 
-  private static Path directory() {
-    try {
-      Path directory = Files.createTempDirectory("failover-fleet");
-      // A server that runs as another user has to get through.
-      return Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private void end() {
     observers.forEach(FleetObserver::close);
     control.close();
     orders.close();
     redis.close();
     database.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -7,22 +7,14 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The leader's process is killed in the middle of a failover; another observer finishes it. */
 @Tag("long")
-final class LeaderDiesIT {
+final class LeaderDiesIT extends WholeFleet {
   /** The lease runs out after six seconds; then the others look for it every second and a half. */
   private static final Duration TAKEN_OVER_WITHIN = Duration.ofSeconds(20);
-
-  private final Fleet fleet = Fleet.get();
-
-  @AfterEach
-  void leaveWhole() {
-    fleet.heal();
-  }
 
   @Test
   void afterTheStandbysWereCut() throws SQLException {
@@ -53,7 +45,7 @@ final class LeaderDiesIT {
     try (LabWriter writer = fleet.writer();
         Gate gate = middle.apply(leader)) {
       killed.server().killHost();
-      fleet.await().until("the leader in the middle of a failover", gate::held);
+      await.until("the leader in the middle of a failover", gate::held);
       leader.liberty().kill();
       gate.turnBack();
 
@@ -67,11 +59,9 @@ final class LeaderDiesIT {
       assertThat(fleet.leader()).isNotEqualTo(leader);
       fleet.awaitShownByAll(promoted);
       for (FleetObserver other : fleet.observersBut(leader)) {
-        fleet
-            .await()
-            .until(
-                other + " to show that " + leader + " is lost",
-                () -> other.shows(leader.name()).path("lost").asBoolean());
+        await.until(
+            other + " to show that " + leader + " is lost",
+            () -> other.shows(leader.name()).path("lost").asBoolean());
       }
     }
   }

@@ -17,11 +17,10 @@ import org.junit.jupiter.api.Test;
 
 /** Somebody watches a region being emptied, and the leader's process is killed meanwhile. */
 @Tag("long")
-final class LeaderDiesInMoveIT {
+final class LeaderDiesInMoveIT extends WholeFleet {
   /** Until a killed observer runs again, or an old primary was copied, on a busy machine. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
-  private final Fleet fleet = Fleet.get();
   private final Chromium chromium = new Chromium();
   private String region = "";
 
@@ -32,6 +31,7 @@ final class LeaderDiesInMoveIT {
   }
 
   @AfterEach
+  @Override
   void leaveWhole() {
     holdWhatIsOrdered(false);
     chromium.close();
@@ -43,12 +43,10 @@ final class LeaderDiesInMoveIT {
             .send("POST", "/api/v1/regions/" + region + "/return", "{\"reason\": \"it is over\"}");
     if (back.status() < 300) {
       String move = "/api/v1/moves/" + back.body().path("move").path("id").asText();
-      fleet
-          .await()
-          .until(
-              "the way home",
-              LIMIT,
-              () -> fleet.leader().get(move).path("move").path("ended_at").isTextual());
+      await.until(
+          "the way home",
+          LIMIT,
+          () -> fleet.leader().get(move).path("move").path("ended_at").isTextual());
     }
   }
 
@@ -73,7 +71,7 @@ final class LeaderDiesInMoveIT {
 
     try (Gate gate = Gate.beforePublishing(fleet.database())) {
       page.locator("[data-do=go-on]").click();
-      fleet.await().until("the leader in the middle of the switchover", LIMIT, gate::held);
+      await.until("the leader in the middle of the switchover", LIMIT, gate::held);
 
       leader.liberty().kill();
       gate.turnBack();

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -17,16 +16,9 @@ import org.junit.jupiter.api.Test;
  * success.
  */
 @Tag("long")
-final class LeaderFreezesIT {
+final class LeaderFreezesIT extends WholeFleet {
   private static final Duration LONGER_THAN_THE_LEASE = Duration.ofSeconds(10);
   private static final Duration WATCHED_AFTERWARDS = Duration.ofSeconds(5);
-
-  private final Fleet fleet = Fleet.get();
-
-  @AfterEach
-  void leaveWhole() {
-    fleet.heal();
-  }
 
   @Test
   void beforeThePromotionLongerThanTheLease() throws SQLException {
@@ -55,20 +47,18 @@ final class LeaderFreezesIT {
       fleet.awaitWritesOn(writer, promoted);
       FleetObserver leadsNow = fleet.leader();
       assertThat(leadsNow).isNotEqualTo(leader);
-      fleet.await().until("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
+      await.until("the pause", () -> fleet.time().nanoTime() - frozen > howLong.toNanos());
       List<String> records = records();
 
       leader.liberty().resume();
 
-      fleet
-          .await()
-          .always(
-              "it acts on nothing stale",
-              WATCHED_AFTERWARDS,
-              () ->
-                  records().equals(records)
-                      && fleet.database().leader().filter(leader.name()::equals).isEmpty()
-                      && primaries().equals(List.of(promoted.name())));
+      await.always(
+          "it acts on nothing stale",
+          WATCHED_AFTERWARDS,
+          () ->
+              records().equals(records)
+                  && fleet.database().leader().filter(leader.name()::equals).isEmpty()
+                  && primaries().equals(List.of(promoted.name())));
       assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term + 1);
       assertThat(fleet.database().promotionsOfNewest(Fleet.ORDERS))
           .containsExactly(promoted.name());
@@ -82,7 +72,7 @@ final class LeaderFreezesIT {
   private long freezeAt(String step, FleetObserver leader, LabNode killed) {
     try (Gate gate = Gate.beforeStep(fleet.database(), step, leader.name())) {
       killed.server().killHost();
-      fleet.await().until("the leader in the middle of a failover", gate::held);
+      await.until("the leader in the middle of a failover", gate::held);
       leader.liberty().pause();
       return fleet.time().nanoTime();
     }

@@ -7,22 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Observers come and go while the others run, who are told nothing. */
 @Tag("long")
-final class ObserversComeAndGoIT {
+final class ObserversComeAndGoIT extends WholeFleet {
   /** Far below the six seconds after which a lease runs out by itself. */
   private static final Duration AT_ONCE = Duration.ofSeconds(4);
-
-  private final Fleet fleet = Fleet.get();
-
-  @AfterEach
-  void leaveWhole() {
-    fleet.heal();
-  }
 
   @Test
   void aLeaderThatIsStoppedInOrderHandsOverAtOnce() {
@@ -31,20 +23,16 @@ final class ObserversComeAndGoIT {
 
     leader.liberty().stop();
     long stopped = fleet.time().nanoTime();
-    fleet
-        .await()
-        .until(
-            "another leader",
-            AT_ONCE,
-            () -> fleet.database().leader().filter(it -> !it.equals(leader.name())).isPresent());
+    await.until(
+        "another leader",
+        AT_ONCE,
+        () -> fleet.database().leader().filter(it -> !it.equals(leader.name())).isPresent());
 
     assertThat(Duration.ofNanos(fleet.time().nanoTime() - stopped)).isLessThan(AT_ONCE);
     for (FleetObserver other : others) {
-      fleet
-          .await()
-          .until(
-              other + " to show who leads and who left",
-              () -> leads(other, fleet.leader()) && other.shows(leader.name()).isMissingNode());
+      await.until(
+          other + " to show who leads and who left",
+          () -> leads(other, fleet.leader()) && other.shows(leader.name()).isMissingNode());
     }
   }
 
@@ -64,15 +52,15 @@ final class ObserversComeAndGoIT {
     try (Gate gate = Gate.beforeStep(fleet.database(), "QUIESCE", leader.name())) {
       String order = "{\"target\": \"%s\", \"reason\": \"to see\"}".formatted(target);
       leader.client().send("POST", "/api/v1/clusters/orders/switchover", order);
-      fleet.await().until("the leader about to take the writers away", gate::held);
+      await.until("the leader about to take the writers away", gate::held);
       primary.replicationProxy().fault(target, LinkFault.SILENT);
     }
-    fleet.await().until("nobody to write", () -> other.says(Fleet.ORDERS, "NO_PRIMARY"));
+    await.until("nobody to write", () -> other.says(Fleet.ORDERS, "NO_PRIMARY"));
 
     leader.liberty().stop();
 
     assertThat(fleet.database().failovers(Fleet.ORDERS).getLast()).isEqualTo("ABANDONED");
-    fleet.await().until("writes as before", () -> other.says(Fleet.ORDERS, "HEALTHY"));
+    await.until("writes as before", () -> other.says(Fleet.ORDERS, "HEALTHY"));
     primary.replicationProxy().heal();
   }
 
@@ -82,7 +70,7 @@ final class ObserversComeAndGoIT {
     try {
       fleet.awaitWhole();
       for (FleetObserver observer : fleet.observers()) {
-        fleet.await().until(observer + " to show the fourth", () -> sees(observer.shows("four")));
+        await.until(observer + " to show the fourth", () -> sees(observer.shows("four")));
       }
       // Only the fourth and one other are left to see the primary die: both votes are needed.
       LabNode killed = fleet.orders().primary().orElseThrow();
@@ -90,7 +78,7 @@ final class ObserversComeAndGoIT {
       FleetObserver another =
           leader.equals(fourth) ? fleet.observersBut(fourth).getFirst() : leader;
       fleet.observersBut(another, fourth).forEach(it -> it.liberty().kill());
-      fleet.await().until("a leader", () -> fleet.database().leader().isPresent());
+      await.until("a leader", () -> fleet.database().leader().isPresent());
 
       killed.server().killHost();
 

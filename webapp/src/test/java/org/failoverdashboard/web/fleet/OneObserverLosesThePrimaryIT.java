@@ -12,16 +12,16 @@ import org.junit.jupiter.api.Test;
 
 /** Observers lose the primary, which its standbys still hear: nothing may be done. */
 @Tag("long")
-final class OneObserverLosesThePrimaryIT {
+final class OneObserverLosesThePrimaryIT extends WholeFleet {
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(6);
 
-  private final Fleet fleet = Fleet.get();
   private final LabNode primary = fleet.orders().primary().orElseThrow();
   private final List<String> failovers = fleet.database().failovers(Fleet.ORDERS);
   private final long term = fleet.database().term(Fleet.ORDERS);
 
   @AfterEach
-  void nothingWasDone() {
+  @Override
+  void leaveWhole() {
     assertThat(fleet.database().failovers(Fleet.ORDERS)).isEqualTo(failovers);
     assertThat(fleet.database().term(Fleet.ORDERS)).isEqualTo(term);
     fleet.heal();
@@ -42,18 +42,14 @@ final class OneObserverLosesThePrimaryIT {
     fleet.observers().forEach(observer -> observer.fault(primary, LinkFault.SILENT));
 
     for (FleetObserver observer : fleet.observers()) {
-      fleet
-          .await()
-          .until(
-              observer + " to say that it is unreachable",
-              () -> observer.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
+      await.until(
+          observer + " to say that it is unreachable",
+          () -> observer.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
     }
-    fleet
-        .await()
-        .always(
-            "no failover",
-            LONG_ENOUGH,
-            () -> fleet.database().failovers(Fleet.ORDERS).equals(failovers));
+    await.always(
+        "no failover",
+        LONG_ENOUGH,
+        () -> fleet.database().failovers(Fleet.ORDERS).equals(failovers));
     assertThat(fleet.leader().status(Fleet.ORDERS).path("diagnosis").path("evidence").asText())
         .contains("still heard by");
   }
@@ -61,19 +57,15 @@ final class OneObserverLosesThePrimaryIT {
   private void loses(FleetObserver one, LinkFault fault) {
     one.fault(primary, fault);
 
-    fleet
-        .await()
-        .until(
-            one + " to say that it is unreachable",
-            () -> one.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
-    fleet
-        .await()
-        .always(
-            "no failover, and the others see nothing",
-            LONG_ENOUGH,
-            () ->
-                fleet.database().failovers(Fleet.ORDERS).equals(failovers)
-                    && fleet.observersBut(one).stream()
-                        .allMatch(other -> other.says(Fleet.ORDERS, "HEALTHY")));
+    await.until(
+        one + " to say that it is unreachable",
+        () -> one.says(Fleet.ORDERS, "PRIMARY_UNREACHABLE"));
+    await.always(
+        "no failover, and the others see nothing",
+        LONG_ENOUGH,
+        () ->
+            fleet.database().failovers(Fleet.ORDERS).equals(failovers)
+                && fleet.observersBut(one).stream()
+                    .allMatch(other -> other.says(Fleet.ORDERS, "HEALTHY")));
   }
 }

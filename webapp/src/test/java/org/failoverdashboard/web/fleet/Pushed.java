@@ -6,11 +6,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.failoverdashboard.web.Programs;
 
 /** What one observer pushes to a browser, from its joining on. */
 public final class Pushed implements WebSocket.Listener, AutoCloseable {
@@ -22,11 +21,10 @@ public final class Pushed implements WebSocket.Listener, AutoCloseable {
   private final WebSocket socket;
 
   public Pushed(URI program, String adminPassword) {
-    byte[] pair = ("admin:" + adminPassword).getBytes(StandardCharsets.UTF_8);
     URI live = URI.create("ws://" + program.getAuthority() + "/ws/v1/live");
     this.socket =
         http.newWebSocketBuilder()
-            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair))
+            .header("Authorization", Programs.basic("admin", adminPassword))
             .buildAsync(live, this)
             .join();
   }

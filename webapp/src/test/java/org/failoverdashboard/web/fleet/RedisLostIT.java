@@ -14,12 +14,11 @@ import org.junit.jupiter.api.Test;
 
 /** Redis goes away for all observers: what is decided and pushed goes on without it. */
 @Tag("long")
-final class RedisLostIT {
+final class RedisLostIT extends WholeFleet {
   private static final Duration SLOW = Duration.ofSeconds(2);
 
-  private final Fleet fleet = Fleet.get();
-
   @AfterEach
+  @Override
   void leaveWhole() {
     if (fleet.redis().pid().isEmpty()) {
       fleet.redis().start();
@@ -46,7 +45,7 @@ final class RedisLostIT {
   void flushedItFillsAgainByItself() {
     fleet.flushRedis();
 
-    fleet.await().until("Redis to hold what every observer sees", () -> fleet.viewsInRedis() == 3);
+    await.until("Redis to hold what every observer sees", () -> fleet.viewsInRedis() == 3);
     awaitSharing();
   }
 
@@ -56,7 +55,7 @@ final class RedisLostIT {
     try (LabWriter writer = fleet.writer()) {
       for (FleetObserver observer : fleet.observers()) {
         browsers.add(observer.listen());
-        fleet.await().until(observer + " to say so", () -> observer.degraded("redis"));
+        await.until(observer + " to say so", () -> observer.degraded("redis"));
       }
       killed.server().killHost();
       LabNode promoted = fleet.awaitNewPrimary(killed);
@@ -64,8 +63,8 @@ final class RedisLostIT {
 
       assertThat(writer.lostRows(promoted)).isEmpty();
       for (Pushed browser : browsers) {
-        fleet.await().until("the new primary pushed", () -> pushes(browser, promoted));
-        fleet.await().until("the incident pushed", () -> !browser.of("incident").isEmpty());
+        await.until("the new primary pushed", () -> pushes(browser, promoted));
+        await.until("the incident pushed", () -> !browser.of("incident").isEmpty());
       }
     } finally {
       browsers.forEach(Pushed::close);
@@ -81,11 +80,9 @@ final class RedisLostIT {
   private void awaitSharing() {
     for (FleetObserver observer : fleet.observers()) {
       for (FleetObserver other : fleet.observers()) {
-        fleet
-            .await()
-            .until(
-                observer + " to show what " + other + " sees",
-                () -> !observer.shows(other.name()).path("sees").isEmpty());
+        await.until(
+            observer + " to show what " + other + " sees",
+            () -> !observer.shows(other.name()).path("sees").isEmpty());
       }
     }
   }

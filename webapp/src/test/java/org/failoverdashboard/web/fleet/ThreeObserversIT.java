@@ -9,19 +9,12 @@ import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three observers, each probing for itself, who know each other without having been told. */
 @Tag("long")
-final class ThreeObserversIT {
-  private final Fleet fleet = Fleet.get();
-
-  @AfterEach
-  void leaveWhole() {
-    fleet.heal();
-  }
+final class ThreeObserversIT extends WholeFleet {
 
   @Test
   void startingAtOnceTheyMadeTheTablesOnce() {
@@ -35,7 +28,7 @@ final class ThreeObserversIT {
   @Test
   void everyOneShowsAllThreeWhoOfThemLeadsAndWhatTheySee() {
     for (FleetObserver observer : fleet.observers()) {
-      fleet.await().until(observer + " to show all", () -> showsAll(observer));
+      await.until(observer + " to show all", () -> showsAll(observer));
       // One that another test started and killed is shown as lost for some minutes.
       List<JsonNode> shown =
           observer.get("/api/v1/observers").valueStream().filter(this::isOfThree).toList();
@@ -66,19 +59,15 @@ final class ThreeObserversIT {
     FleetObserver one = fleet.observersBut(fleet.leader()).getFirst();
     FleetObserver other = fleet.leader();
     try (Pushed pushed = other.listen()) {
-      fleet.await().until("the snapshot", () -> !pushed.of("snapshot").isEmpty());
+      await.until("the snapshot", () -> !pushed.of("snapshot").isEmpty());
 
       one.fault(primary, LinkFault.SILENT);
-      fleet
-          .await()
-          .until("what " + one + " sees", () -> pushed.told(one.name(), "PRIMARY_UNREACHABLE"));
+      await.until("what " + one + " sees", () -> pushed.told(one.name(), "PRIMARY_UNREACHABLE"));
       int told = pushed.of("observers").size() + pushed.of("sees").size();
-      fleet
-          .await()
-          .always(
-              "the other's own view stays",
-              Duration.ofSeconds(5),
-              () -> pushed.diagnoses().stream().allMatch("HEALTHY"::equals));
+      await.always(
+          "the other's own view stays",
+          Duration.ofSeconds(5),
+          () -> pushed.diagnoses().stream().allMatch("HEALTHY"::equals));
 
       int toldThen = pushed.of("observers").size() + pushed.of("sees").size();
       assertThat(toldThen - told).as("messages in 5 s").isLessThan(5);

@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class UpgradeOneByOneIT {
   /** The release before, unpacked, or a checkout of it that was built. */
-  private static final Path EARLIER = Fleet.REPOSITORY.resolve("target/earlier");
+  private static final Path EARLIER = Programs.REPOSITORY.resolve("target/earlier");
 
   /** The first to be upgraded changes the tables while the others fail over. */
   @Test

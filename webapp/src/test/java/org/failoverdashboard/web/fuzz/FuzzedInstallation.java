@@ -11,12 +11,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 
 /** Gives chance something of its own to change, and takes away what it made of it. */
 final class FuzzedInstallation {
@@ -36,8 +35,7 @@ final class FuzzedInstallation {
 
   FuzzedInstallation(Program program) {
     base = program.uri();
-    byte[] pair = ("admin:" + program.adminPassword()).getBytes(StandardCharsets.UTF_8);
-    administrator = "Basic " + Base64.getEncoder().encodeToString(pair);
+    administrator = Programs.basic("admin", program.adminPassword());
   }
 
   String openApi() throws IOException, InterruptedException {

@@ -14,9 +14,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HexFormat;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -24,6 +21,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.network.Authorities;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -140,12 +138,10 @@ final class EncryptedIT {
     assertThat(installation.program().liberty().pid()).isEqualTo(pid);
   }
 
-  private void endConnections() throws SQLException {
-    try (Connection connection = installation.database().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(
-          "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
-    }
+  private void endConnections() {
+    Sql.on(installation.database(), "postgres")
+        .execute(
+            "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
   }
 
   private Await await() {

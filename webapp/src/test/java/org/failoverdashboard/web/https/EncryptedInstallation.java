@@ -1,18 +1,13 @@
 package org.failoverdashboard.web.https;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.embedded.PortAllocator;
@@ -23,8 +18,11 @@ import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
+import org.failoverdashboard.lab.fixture.Directories;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 
 /**
  * The program in a real Liberty with a certificate in files, whose control database and Redis are
@@ -65,10 +63,7 @@ final class EncryptedInstallation implements AutoCloseable {
             time);
     server.start();
     server.show(shown);
-    try (Connection connection = server.connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute("create database failover");
-    }
+    Sql.on(server, "postgres").execute("create database failover");
     return server;
   }
 
@@ -108,15 +103,7 @@ final class EncryptedInstallation implements AutoCloseable {
     environment.put("FAILOVER_REDIS_CA_FILE", trusted);
     environment.put("FAILOVER_HTTPS_CERTIFICATE_FILE", file("shown.pem").toString());
     environment.put("FAILOVER_HTTPS_KEY_FILE", file("shown.key").toString());
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath();
-    return new ProgramSettings(
-        repository.normalize(),
-        directory.resolve("program"),
-        PortAllocator.shared().next(),
-        PortAllocator.shared().next(),
-        environment,
-        false,
-        true);
+    return Programs.fresh(directory.resolve("program"), environment);
   }
 
   private Path file(String name) {
@@ -147,18 +134,11 @@ final class EncryptedInstallation implements AutoCloseable {
 
   /** How many connections of the program the control database has, encrypted or not. */
   long connections(boolean encrypted) {
-    try (Connection connection = database.connect("postgres");
-        Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
-                    + " where datname = 'failover' and ssl = "
-                    + encrypted)) {
-      row.next();
-      return row.getLong(1);
-    } catch (SQLException failure) {
-      throw new AssertionError(failure);
-    }
+    return Sql.on(database, "postgres")
+        .number(
+            "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
+                + " where datname = 'failover' and ssl = "
+                + encrypted);
   }
 
   @Override
@@ -166,10 +146,6 @@ final class EncryptedInstallation implements AutoCloseable {
     program.kill();
     redis.close();
     database.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

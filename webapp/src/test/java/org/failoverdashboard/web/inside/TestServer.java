@@ -2,15 +2,13 @@ package org.failoverdashboard.web.inside;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jboss.arquillian.core.spi.LoadableExtension;
@@ -37,9 +35,7 @@ public final class TestServer implements LoadableExtension {
 
   private static void start() throws IOException {
     Time time = new SystemTime();
-    Path directory = Files.createTempDirectory("failover-inside");
-    // A server that runs as another user has to get through.
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    Path directory = Directories.passable("failover-inside");
     PostgresServer database =
         new PostgresServer(
             PostgresSettings.of("control", directory.resolve("control"), port(), PASSWORD), time);
@@ -65,10 +61,6 @@ public final class TestServer implements LoadableExtension {
   private static void end(PostgresServer database, RedisServer redis, Path directory) {
     redis.close();
     database.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

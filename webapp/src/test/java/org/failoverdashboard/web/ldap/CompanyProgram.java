@@ -1,16 +1,15 @@
 package org.failoverdashboard.web.ldap;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.CertificateAuthority;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 
 /** The program in a real Liberty, which asks a real LDAP server over TLS. */
@@ -38,16 +37,7 @@ final class CompanyProgram implements AutoCloseable {
 
   /** The program alone, which answers. */
   static Program started(Path directory, Map<String, String> environment) {
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath();
-    ProgramSettings settings =
-        new ProgramSettings(
-            repository.normalize(),
-            directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
-            environment,
-            false,
-            true);
+    ProgramSettings settings = Programs.fresh(directory, environment);
     Program program = Program.start(settings, new SystemTime());
     try {
       program.awaitReady();
@@ -74,10 +64,6 @@ final class CompanyProgram implements AutoCloseable {
   public void close() {
     program.kill();
     people.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -11,15 +11,12 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.Browser;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -286,12 +283,8 @@ final class LdapIT {
         .isEqualTo(2);
   }
 
-  private int changed(String sql) throws SQLException {
-    try (Connection control =
-            Objects.requireNonNull(company.program().database()).connect("failover");
-        Statement statement = control.createStatement()) {
-      return statement.executeUpdate(sql);
-    }
+  private int changed(String sql) {
+    return Programs.control(company.program()).update(sql);
   }
 
   @Test
@@ -385,8 +378,7 @@ final class LdapIT {
   }
 
   private HttpRequest.Builder request(String name, String password, String path) {
-    byte[] pair = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
     return HttpRequest.newBuilder(company.program().uri().resolve(path))
-        .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair));
+        .header("Authorization", Programs.basic(name, password));
   }
 }

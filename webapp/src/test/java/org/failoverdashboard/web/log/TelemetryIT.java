@@ -13,12 +13,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,7 @@ final class TelemetryIT {
     environment.put("FAILOVER_CONF", conf.toString());
     environment.put("FAILOVER_ALERTS_CA_FILE", "/no/such/file.pem");
     Time time = new SystemTime();
-    try (Program program = start(directory, environment, time)) {
+    try (Program program = Program.start(Programs.fresh(directory, environment), time)) {
       program.awaitReady();
       new Await(time)
           .until(
@@ -72,19 +71,6 @@ final class TelemetryIT {
       collector.stop(0);
     }
     assertThat(taken).containsOnlyKeys("/v1/logs");
-  }
-
-  private static Program start(Path directory, Map<String, String> environment, Time time) {
-    return Program.start(
-        new ProgramSettings(
-            Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
-            directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
-            environment,
-            false,
-            true),
-        time);
   }
 
   private void take(HttpExchange exchange) throws IOException {

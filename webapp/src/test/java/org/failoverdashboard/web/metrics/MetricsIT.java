@@ -14,7 +14,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,7 +246,6 @@ final class MetricsIT {
 
   private String scraped() {
     Program program = system.program().program();
-    String pair = "metrics:" + program.metricsPassword();
     try (Playwright playwright = Playwright.create()) {
       APIRequestContext reader =
           playwright
@@ -256,11 +255,7 @@ final class MetricsIT {
           .get(
               "https://127.0.0.1:" + program.httpsPort() + "/metrics",
               RequestOptions.create()
-                  .setHeader(
-                      "Authorization",
-                      "Basic "
-                          + Base64.getEncoder()
-                              .encodeToString(pair.getBytes(StandardCharsets.UTF_8))))
+                  .setHeader("Authorization", Programs.basic("metrics", program.metricsPassword())))
           .text();
     }
   }

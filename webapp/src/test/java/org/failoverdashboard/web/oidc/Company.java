@@ -1,22 +1,18 @@
 package org.failoverdashboard.web.oidc;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 
 /** The program in a real Liberty, whose people sign in at a real Keycloak. */
@@ -69,10 +65,9 @@ final class Company implements AutoCloseable {
   }
 
   static Program program(Path directory, int http, Map<String, String> environment, Time time) {
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath();
     return Program.start(
         new ProgramSettings(
-            repository.normalize(),
+            Programs.REPOSITORY,
             directory.resolve("program"),
             http,
             PortAllocator.shared().next(),
@@ -96,15 +91,11 @@ final class Company implements AutoCloseable {
   }
 
   /** As if the time of all sessions of that person were over. */
-  void expire(String person) throws SQLException {
-    try (Connection connection = Objects.requireNonNull(program.database()).connect("failover");
-        PreparedStatement statement =
-            connection.prepareStatement(
-                "update person_session set ends_at = now() - interval '1 second'"
-                    + " where person = ?")) {
-      statement.setString(1, person);
-      statement.executeUpdate();
-    }
+  void expire(String person) {
+    Programs.control(program)
+        .update(
+            "update person_session set ends_at = now() - interval '1 second' where person = ?",
+            person);
   }
 
   @Override
@@ -112,10 +103,6 @@ final class Company implements AutoCloseable {
     program.kill();
     keycloak.close();
     people.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.ldap.CompanyDirectory;
 import org.failoverdashboard.web.page.Chromium;
 import org.failoverdashboard.web.page.Look;
@@ -389,15 +390,11 @@ final class OidcIT {
 
   private String events() {
     try {
-      String pair = "admin:" + company.program().adminPassword();
       URI all = company.program().uri().resolve("/api/v1/events?stream=access&limit=200");
       return HTTP.send(
               HttpRequest.newBuilder(all)
                   .header(
-                      "Authorization",
-                      "Basic "
-                          + Base64.getEncoder()
-                              .encodeToString(pair.getBytes(StandardCharsets.UTF_8)))
+                      "Authorization", Programs.basic("admin", company.program().adminPassword()))
                   .build(),
               BodyHandlers.ofString())
           .body();

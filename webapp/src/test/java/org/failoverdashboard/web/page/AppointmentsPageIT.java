@@ -5,36 +5,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A switchover at a set time: set, seen, called off, kept. */
 @Tag("slow")
-final class AppointmentsPageIT {
+final class AppointmentsPageIT extends OneReader {
   private static final String OF_CATALOG = "/api/v1/clusters/catalog/appointments";
 
-  private final RunningSystem system = RunningSystem.get();
   private final ProgramClient client = system.program().client();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
 
   @BeforeEach
   void beginHealthy() {
     system.program().awaitHealthy();
   }
 
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
+  @Override
+  void tidyUp() {
     client
         .get("/api/v1/appointments")
         .path("items")
@@ -57,7 +50,7 @@ final class AppointmentsPageIT {
     dialog.locator("[name=reason]").fill("a new kernel");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).containsText("Choose a moment that lies ahead");
-    everywhere("switchover-set-dialog");
+    reader.inspectEverywhere("switchover-set-dialog");
     dialog.locator("[name=at]").fill("2027-01-02T03:04");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).isHidden();
@@ -66,7 +59,7 @@ final class AppointmentsPageIT {
     assertThat(shown).containsText(Pattern.compile("Switchover set.*03:04.*admin.*a new kernel"));
     reader.open("/").awaitLive();
     assertThat(shown).containsText("a new kernel");
-    everywhere("switchover-set");
+    reader.inspectEverywhere("switchover-set");
     assertThat(client.send("POST", OF_CATALOG, at(Duration.ofHours(1))).status()).isEqualTo(409);
 
     shown.locator("[data-do=call-off]").click();
@@ -126,14 +119,5 @@ final class AppointmentsPageIT {
   private String at(Duration ahead) {
     return "{\"at\": \"%s\", \"reason\": \"a new kernel\"}"
         .formatted(system.time().now().plus(ahead));
-  }
-
-  private void everywhere(String name) {
-    for (int width : new int[] {390, 1_440}) {
-      page.setViewportSize(width, 900);
-      reader.screenshot(name + "-" + width);
-      assertThat(reader.violations()).as(name + " at " + width).isEmpty();
-      assertThat(reader.scrollsSideways()).as(name + " at " + width + " is too wide").isFalse();
-    }
   }
 }

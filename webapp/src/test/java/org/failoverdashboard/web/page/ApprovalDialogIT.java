@@ -12,33 +12,27 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A second person, in a browser, agrees to what somebody else ordered. */
 @Tag("slow")
-final class ApprovalDialogIT {
+final class ApprovalDialogIT extends OneReader {
   private static final String NAME = "dialog.ann";
   private static final String GIVEN = "a given password of ann";
   private static final String OWN = "the own password of ann";
 
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
   private final HttpClient http = HttpClient.newHttpClient();
 
-  @AfterEach
-  void asItWas() {
-    reader.close();
+  @Override
+  void tidyUp() {
     system.program().importInventory(it -> with(it, PolicyForm.losing(16L << 20, 0L, 0L)));
     system.program().awaitHealthy();
   }
@@ -105,11 +99,10 @@ final class ApprovalDialogIT {
   }
 
   private HttpResponse<String> post(String password, String path, String json) throws Exception {
-    byte[] pair = (NAME + ":" + password).getBytes(StandardCharsets.UTF_8);
     URI address = URI.create(system.program().program().uri() + "/api/v1" + path);
     return http.send(
         HttpRequest.newBuilder(address)
-            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(pair))
+            .header("Authorization", Programs.basic(NAME, password))
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json))
             .build(),

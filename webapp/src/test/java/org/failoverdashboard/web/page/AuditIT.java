@@ -12,24 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Looking for what people did, as page, by REST and as a file. */
-final class AuditIT {
+final class AuditIT extends OneReader {
   private static final DateTimeFormatter AT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
-
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-
-  @AfterEach
-  void close() {
-    reader.close();
-  }
 
   @Test
   void whatSomebodyDidIsFoundByItsFiltersAndExported() {

@@ -3,8 +3,6 @@ package org.failoverdashboard.web.page;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,15 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An address that leads nowhere says what is wrong with it, and the way back. */
 @Tag("long")
-final class BadAddressesIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-
-  @AfterEach
-  void leave() {
-    reader.close();
-  }
-
+final class BadAddressesIT extends OneReader {
   @ParameterizedTest
   @ValueSource(
       strings = {

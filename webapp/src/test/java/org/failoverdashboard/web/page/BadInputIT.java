@@ -4,9 +4,6 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,14 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whatever is wrong in a form is said beside its field, and what was typed stays. */
 @Tag("long")
-final class BadInputIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.PHONE);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leave() {
-    reader.close();
+final class BadInputIT extends OneReader {
+  BadInputIT() {
+    super(Look.PHONE);
   }
 
   @ParameterizedTest(name = "{0}: {1} = {2}")

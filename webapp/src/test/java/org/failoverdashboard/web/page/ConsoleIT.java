@@ -17,6 +17,7 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,7 @@ final class ConsoleIT {
   private Program start(int port) {
     return Program.start(
         new ProgramSettings(
-            Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
+            Programs.REPOSITORY,
             system.directory("console"),
             PortAllocator.shared().next(),
             port,

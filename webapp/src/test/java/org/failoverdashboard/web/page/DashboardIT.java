@@ -9,23 +9,11 @@ import com.microsoft.playwright.options.LoadState;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The dashboard as somebody uses it in a browser, over the real program. */
-final class DashboardIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
-    system.program().awaitHealthy();
-  }
-
+final class DashboardIT extends OneReaderOfFaults {
   @Test
   void aKillBecomesAnIncidentOnThePageWithoutReloadAndCanBeOpened() {
     reader.signIn("/");

@@ -6,20 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Where there is nothing yet, a page says what to do next. */
-final class EmptyPagesIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-
-  @AfterEach
-  void leave() {
-    reader.close();
-  }
-
+final class EmptyPagesIT extends OneReader {
   @Test
   void anOverviewOfNothingLeadsToWhereClustersAndRegionsAreDeclared() {
     reader.signIn("/incidents").awaitLive();

@@ -46,31 +46,31 @@ final class EmptyRegionIT {
     assertThat(dialog.locator("tr[data-cluster=shop]")).isVisible();
     assertThat(dialog.locator("tr[data-cluster=alone][data-blocked=true]"))
         .containsText("nobody to take over");
-    look("region-empty-dialog-" + width);
+    reader.inspect("region-empty-dialog-" + width);
     page.keyboard().press("Enter");
 
     page.waitForURL("**/moves/*");
-    look("region-emptying-" + width);
+    reader.inspect("region-emptying-" + width);
     assertThat(reader.find("#badges")).containsText("Left something behind");
     assertThat(reader.find("#when")).containsText("new racks " + width);
     assertThat(reader.find("#clusters tr[data-cluster=alone]")).containsText("nobody to take over");
     Locator shop = reader.find("#clusters tr[data-cluster=shop]");
     assertThat(shop).hasAttribute("data-state", "MOVED");
     assertThat(shop.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));
-    look("region-emptied-" + width);
+    reader.inspect("region-emptied-" + width);
 
     reader.open("/regions/" + Regions.HOME).awaitLive();
     assertThat(reader.find("#move")).containsText("closed");
     assertThat(reader.find("#move")).containsText("Primaries stand here all the same: alone");
     assertThat(reader.find("#actions [data-do=try-again]")).isVisible();
-    look("region-closed-" + width);
+    reader.inspect("region-closed-" + width);
     press("return", "the racks are there");
     page.keyboard().press("Enter");
 
     page.waitForURL("**/moves/*");
     assertThat(reader.find("h1")).containsText("Bring " + Regions.HOME + " home");
     assertThat(reader.find("#badges")).containsText("Done");
-    look("region-home-" + width);
+    reader.inspect("region-home-" + width);
     assertThat(reader.errors()).isEmpty();
   }
 
@@ -88,20 +88,8 @@ final class EmptyRegionIT {
     return dialog;
   }
 
-  private void look(String name) {
-    reader.screenshot(name);
-    assertThat(reader.violations()).as(name).isEmpty();
-    assertThat(reader.scrollsSideways()).as(name + " is too wide").isFalse();
-  }
-
   private void tabTo(String selector) {
     assertThat(reader.find(selector)).isVisible();
-    for (int press = 0; press < TABS; press++) {
-      page.keyboard().press("Tab");
-      if (reader.find(selector + ":focus-visible").count() > 0) {
-        return;
-      }
-    }
-    throw new AssertionError(selector + " is not reached by " + TABS + " presses of Tab");
+    reader.tabTo(selector, TABS);
   }
 }

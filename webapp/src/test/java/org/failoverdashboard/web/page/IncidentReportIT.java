@@ -8,26 +8,14 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.Media;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failover, and the report that somebody reads and adds to afterwards. */
 @Tag("slow")
-final class IncidentReportIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
-    system.program().awaitHealthy();
-  }
-
+final class IncidentReportIT extends OneReaderOfFaults {
   @Test
   void aReportTellsTheWholeStoryAndTakesNotesAndFollowUps() {
     String id = failedOver();
@@ -137,18 +125,6 @@ final class IncidentReportIT {
     LabNode killed = system.catalog().primary().orElseThrow();
     killed.server().killHost();
     system.program().awaitHealthy();
-    return system.await("the end of the incident", () -> ended(killed));
-  }
-
-  private Optional<String> ended(LabNode killed) {
-    for (JsonNode incident :
-        system.program().client().get("/api/v1/incidents?limit=10").path("items")) {
-      if (incident.path("old_primary").asText().equals(killed.name())) {
-        return Optional.of(incident)
-            .filter(found -> !found.path("ended_at").isNull())
-            .map(found -> found.path("id").asText());
-      }
-    }
-    return Optional.empty();
+    return system.endedIncident(killed).path("id").asText();
   }
 }

@@ -12,24 +12,17 @@ import java.nio.file.Files;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.web.system.Rest;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The inventory as somebody edits it in a browser; what is wrong is said beside its field. */
 @Tag("slow")
-final class InventoryPagesIT {
+final class InventoryPagesIT extends OneReader {
   private static final String FOUND = "/clusters/found";
 
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
   /** Else a test that ended early would leave two clusters that fail the same servers over. */
-  @AfterEach
-  void leave() throws IOException, InterruptedException {
-    reader.close();
+  @Override
+  void tidyUp() throws IOException, InterruptedException {
     Rest admin = new Rest(system.program().program());
     Rest.Answer left = admin.get(FOUND);
     if (left.status() == 200) {

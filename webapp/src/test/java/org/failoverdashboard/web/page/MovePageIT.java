@@ -42,7 +42,7 @@ final class MovePageIT {
       assertThat(row(reader, 70)).containsText("another order of it waits or runs");
       assertThat(row(reader, 0).locator(".course .outage")).hasCount(1);
       assertThat(row(reader, 99).locator(".course .outage")).hasCount(0);
-      look(reader, "move-of-a-hundred");
+      reader.inspect("move-of-a-hundred");
 
       reader.find("[data-do=hold]").click();
       assertThat(reader.find("#badges")).containsText("Held");
@@ -54,7 +54,7 @@ final class MovePageIT {
       sent.add("end");
       assertThat(reader.find("#badges")).containsText("Left something behind");
       assertThat(reader.find("#figures")).containsText("Longest outage");
-      look(reader, "move-of-a-hundred-ended");
+      reader.inspect("move-of-a-hundred-ended");
       page.evaluate("window.print = () => { window.printed = true; }");
       reader.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
@@ -66,12 +66,6 @@ final class MovePageIT {
 
   private static Locator row(Reader reader, int number) {
     return reader.find("tr[data-cluster=" + name(number) + "]");
-  }
-
-  private static void look(Reader reader, String name) {
-    reader.screenshot(name);
-    assertThat(reader.violations()).as(name).isEmpty();
-    assertThat(reader.scrollsSideways()).as(name + " is too wide").isFalse();
   }
 
   private void answer(Route route) {

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -17,8 +14,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * next act is one press away, on a desk and on a phone.
  */
 @Tag("slow")
-final class OnCallIT {
+final class OnCallIT extends OneReaderOfFaults {
   /** One that ended a moment ago is shown beside it. */
   private static final String UNENDED =
       "#incidents article:is([data-incident=RUNNING], [data-incident=BLOCKED])";
@@ -45,16 +41,6 @@ final class OnCallIT {
       """;
 
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
-
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
-    system.program().awaitHealthy();
-  }
 
   @Test
   void aSilentPrimaryIsReplacedByWhoeverTakesTheRisk() {
@@ -126,9 +112,9 @@ final class OnCallIT {
     assertThat(reader.errors()).isEmpty();
   }
 
-  private static void waitForStandbysAgain(LabNode primary) throws SQLException {
-    run(primary, "alter system reset synchronous_standby_names");
-    run(primary, "select pg_reload_conf()");
+  private static void waitForStandbysAgain(LabNode primary) {
+    Sql.on(primary).execute("alter system reset synchronous_standby_names");
+    Sql.on(primary).execute("select pg_reload_conf()");
   }
 
   private long downtime() {
@@ -173,14 +159,14 @@ final class OnCallIT {
             .findFirst()
             .orElseThrow();
     reader.signIn("/").awaitLive();
-    run(standby, "select pg_wal_replay_pause()");
+    Sql.on(standby).execute("select pg_wal_replay_pause()");
     try {
       Locator row = reader.find("tr[data-cluster=catalog]");
       assertThat(row.locator("[data-label=State]")).hasText("Cannot fail over");
       assertThat(reader.find("#counters [data-key='Clusters healthy']")).containsText("1 of 2");
       everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
-      run(standby, "select pg_wal_replay_resume()");
+      Sql.on(standby).execute("select pg_wal_replay_resume()");
     }
     assertThat(reader.find("tr[data-cluster=catalog] [data-label=State]")).hasText("Healthy");
   }
@@ -316,13 +302,6 @@ final class OnCallIT {
     ObjectNode policy = now.body().deepCopy();
     policy.put("cool_down_ms", lasting.toMillis());
     assertThat(client.replace(path, now.version(), policy.toString()).status()).isEqualTo(200);
-  }
-
-  private static void run(LabNode node, String sql) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 
   private Locator dialog(String kind) {

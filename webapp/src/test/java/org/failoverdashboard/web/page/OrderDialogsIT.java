@@ -4,29 +4,16 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What somebody orders on the page of a cluster, each in a dialog of its own. */
 @Tag("long")
-final class OrderDialogsIT {
+final class OrderDialogsIT extends OneReaderOfFaults {
   /** As many presses as somebody has patience for. */
   private static final int TABS = 60;
-
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
-    system.program().awaitHealthy();
-  }
 
   @Test
   void aSwitchoverSaysWhatWillHappenAsksWhyAndShowsItsSteps() {
@@ -61,14 +48,14 @@ final class OrderDialogsIT {
     reader.signIn("/clusters/orders").awaitLive();
     loseFirstAnswer();
 
-    tabTo("#actions [data-do=switchover]");
+    reader.tabTo("#actions [data-do=switchover]", TABS);
     page.keyboard().press("Enter");
     Locator dialog = page.locator("dialog[data-order=switchover]");
     assertThat(dialog.locator("[name=target]")).isFocused();
-    tabTo("dialog[open] [name=reason]");
+    reader.tabTo("dialog[open] [name=reason]", TABS);
     page.keyboard().type("no mouse at hand");
     assertThat(dialog).containsText("Possible now");
-    tabTo("dialog[open] [data-do=order]");
+    reader.tabTo("dialog[open] [data-do=order]", TABS);
     page.keyboard().press("Enter");
     assertThat(dialog).containsText("It is unknown whether this was ordered");
     page.keyboard().press("Enter");
@@ -289,17 +276,6 @@ final class OrderDialogsIT {
     String why = "{\"reason\": \"to order it by hand\"}";
     var answer = system.program().client().send("POST", path, why);
     assertThat(answer.status()).isEqualTo(200);
-  }
-
-  /** As somebody without a mouse gets there. */
-  private void tabTo(String selector) {
-    for (int press = 0; press < TABS; press++) {
-      page.keyboard().press("Tab");
-      if (reader.find(selector + ":focus-visible").count() > 0) {
-        return;
-      }
-    }
-    throw new AssertionError(selector + " is not reached by " + TABS + " presses of Tab");
   }
 
   private Locator row(LabNode node) {

@@ -5,32 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What charts tell of any stretch of time that samples are kept of, on a desk and on a phone. */
 @Tag("slow")
-final class OverTimeIT {
+final class OverTimeIT extends OneReader {
   private static final Pattern FIXED = Pattern.compile(".*[?&]from=.*&to=.*");
-
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leave() {
-    reader.close();
-  }
 
   @Test
   void aStretchIsChosenZoomedAndSentToSomebodyElse() {
@@ -44,7 +31,7 @@ final class OverTimeIT {
     assertThat(reader.find(".range-charts .u-over")).hasCount(4);
     assertThat(reader.find("ol [data-mark]:has(a[href*='/incidents/'])").first()).isVisible();
     assertThat(reader.find(".since-when")).containsText("The longest delay in this time was");
-    everywhere("over-an-hour");
+    reader.inspectEverywhere("over-an-hour");
 
     Locator plot = reader.find(".range-charts .u-over").first();
     plot.scrollIntoViewIfNeeded();
@@ -84,7 +71,7 @@ final class OverTimeIT {
     assertThat(page).hasURL(Pattern.compile(".*with=catalog"));
     assertThat(reader.find(".range-charts .u-legend").first())
         .containsText("catalog/" + system.catalog().nodes().getFirst().name());
-    everywhere("compared");
+    reader.inspectEverywhere("compared");
     reader.find("[data-without=catalog]").click();
     assertThat(reader.find(".range-charts .u-legend").first()).not().containsText("catalog");
   }
@@ -94,11 +81,11 @@ final class OverTimeIT {
     LabNode node = system.catalog().nodes().getFirst();
     reader.signIn("/regions/" + node.region()).awaitLive();
     assertThat(reader.find(".range-charts .u-legend").first()).containsText(node.name());
-    everywhere("region-over-time");
+    reader.inspectEverywhere("region-over-time");
 
     reader.open("/inventory/clusters/catalog/nodes/" + node.name() + "?range=day").awaitLive();
     assertThat(reader.find(".range-charts .u-legend").first()).containsText(node.name());
-    everywhere("node-over-time");
+    reader.inspectEverywhere("node-over-time");
   }
 
   @Test
@@ -109,7 +96,7 @@ final class OverTimeIT {
             .filter(node -> !node.equals(primary))
             .findFirst()
             .orElseThrow();
-    run(standby, "select pg_wal_replay_pause()");
+    Sql.on(standby).execute("select pg_wal_replay_pause()");
     try {
       system.await(
           "a standby that lags",
@@ -123,9 +110,9 @@ final class OverTimeIT {
       assertThat(reader.find(".since-when"))
           .containsText(
               Pattern.compile(standby.name() + " lags since .*\\d\\d:\\d\\d .*more than"));
-      everywhere("lags-since");
+      reader.inspectEverywhere("lags-since");
     } finally {
-      run(standby, "select pg_wal_replay_resume()");
+      Sql.on(standby).execute("select pg_wal_replay_resume()");
       system.program().awaitHealthy();
     }
   }
@@ -137,22 +124,5 @@ final class OverTimeIT {
   private void compareWith(String name) {
     reader.find(".ranges [name=with]").fill(name);
     page.keyboard().press("Enter");
-  }
-
-  /** On a desk and on a phone nothing is amiss. */
-  private void everywhere(String name) {
-    for (int width : new int[] {390, 1_440}) {
-      page.setViewportSize(width, 900);
-      reader.screenshot(name + "-" + width);
-      assertThat(reader.violations()).as(name + " at " + width).isEmpty();
-      assertThat(reader.scrollsSideways()).as(name + " at " + width + " is too wide").isFalse();
-    }
-  }
-
-  private static void run(LabNode node, String sql) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

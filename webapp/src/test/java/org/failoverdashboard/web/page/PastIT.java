@@ -176,15 +176,15 @@ final class PastIT {
     assertThat(reader().find("#badges")).containsText("Primary dead");
     assertThat(reader().find("#actions button")).hasCount(0);
     assertThat(reader().find("#what-if")).isHidden();
-    look("cluster-past");
+    reader().inspect("cluster-past");
     reader().find(".branches a").first().click();
     assertThat(reader().page()).hasURL(Pattern.compile(".*/regions/.*at=.*"));
     assertThat(reader().find("#nodes-table [data-node^='catalog-']")).hasCount(1);
-    look("region-past");
+    reader().inspect("region-past");
     reader().open("/?at=" + dead).awaitLive();
     assertThat(reader().find("tr[data-cluster='catalog']"))
         .hasAttribute("data-diagnosis", "PRIMARY_DEAD");
-    look("overview-past");
+    reader().inspect("overview-past");
     reader().find("[data-do=now]").click();
     assertThat(reader().find("#past-notice")).hasCount(0);
     assertThat(reader().find("tr[data-cluster='catalog']"))
@@ -247,7 +247,7 @@ final class PastIT {
     assertThat(reader().find("#redecide [data-key=verdict]")).hasAttribute("data-differs", "true");
     assertThat(reader().find("#redecide tr[data-differs=true]").first())
         .containsText("loss-not-allowed");
-    look("incident-redecided");
+    reader().inspect("incident-redecided");
     assertThat(get("").path("policy")).isEqualTo(before.path("policy"));
     assertThat(reader().errors()).isEmpty();
   }
@@ -295,12 +295,6 @@ final class PastIT {
 
   private Reader reader() {
     return readers.element();
-  }
-
-  private void look(String name) {
-    reader().screenshot(name);
-    assertThat(reader().violations()).as(name).isEmpty();
-    assertThat(reader().scrollsSideways()).as(name + " is too wide").isFalse();
   }
 
   private String refusal(String path) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.Assertions;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.system.RunningSystem;
 
@@ -106,6 +107,17 @@ final class Reader implements AutoCloseable {
     field(button).click();
   }
 
+  /** As somebody without a mouse gets there, by at most so many presses of Tab. */
+  void tabTo(String selector, int presses) {
+    for (int press = 0; press < presses; press++) {
+      page.keyboard().press("Tab");
+      if (find(selector + ":focus-visible").count() > 0) {
+        return;
+      }
+    }
+    throw new AssertionError(selector + " is not reached by " + presses + " presses of Tab");
+  }
+
   /** What is said beside a field. */
   Locator message(String name) {
     return find(".field:has([id='form:" + name + "']) .ui-message-error");
@@ -130,6 +142,21 @@ final class Reader implements AutoCloseable {
   void screenshot(String name) {
     Path file = SCREENSHOTS.resolve(name + "-" + look.word() + ".png");
     page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
+  }
+
+  /** Takes a picture of the page, in which nothing may be amiss. */
+  void inspect(String name) {
+    screenshot(name);
+    Assertions.assertThat(violations()).as(name).isEmpty();
+    Assertions.assertThat(scrollsSideways()).as(name + " is too wide").isFalse();
+  }
+
+  /** On a desk and on a phone nothing is amiss. */
+  void inspectEverywhere(String name) {
+    for (int width : new int[] {390, 1_440}) {
+      page.setViewportSize(width, 900);
+      inspect(name + "-" + width);
+    }
   }
 
   @Override

@@ -7,25 +7,14 @@ import com.microsoft.playwright.Page;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.regex.Pattern;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** People are let in, choose their password, see what they may do, and are sent away. */
 @Tag("slow")
-final class RolesInPagesIT {
+final class RolesInPagesIT extends OneReader {
   private static final String GIVEN = "given by somebody else 1";
   private static final String OWN = "chosen by myself 2 alone";
-
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
-  @AfterEach
-  void leave() {
-    reader.close();
-  }
 
   @Test
   void somebodyIsLetInSeesAndIsSentAway() {

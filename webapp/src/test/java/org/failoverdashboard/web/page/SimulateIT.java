@@ -2,6 +2,7 @@ package org.failoverdashboard.web.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -45,7 +46,7 @@ final class SimulateIT {
     String before = client().get("/api/v1/inventory").asText();
     client().postYaml(IMPORT, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
     try {
-      seeAndStopALag(standby());
+      seeAndStopALag(standbyOf(system.catalog()));
     } finally {
       client().postYaml(IMPORT, before);
     }
@@ -107,7 +108,7 @@ final class SimulateIT {
   @ParameterizedTest
   @ValueSource(strings = {"node", "link", "region"})
   void everyOtherFaultOnTheLabIsRealAndSeenUntilAllIsStopped(String kind) {
-    LabNode standby = standby();
+    LabNode standby = standbyOf(system.catalog());
     Locator row = reader.find("#nodes-table tr[data-node='" + standby.name() + "']");
     reader.signIn("/simulate");
     try (LabWriter writer =
@@ -181,7 +182,7 @@ final class SimulateIT {
     reader.field("lag_ms").fill("3001");
     reader.field("duration_s").fill("60");
     reader.field("reason").fill("too late");
-    reader.field("target").selectOption("node:catalog/" + standby().name());
+    reader.field("target").selectOption("node:catalog/" + standbyOf(system.catalog()).name());
     press();
     assertThat(reader.message("lag_ms")).containsText("at most 3000 ms in a lab");
 
@@ -208,11 +209,6 @@ final class SimulateIT {
 
   private ProgramClient client() {
     return system.program().client();
-  }
-
-  private LabNode standby() {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    return system.catalog().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
   }
 
   private void simulate(String fault, String target, String seconds, String reason) {

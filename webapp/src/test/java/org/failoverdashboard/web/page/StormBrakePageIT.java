@@ -8,8 +8,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * off.
  */
 @Tag("long")
-final class StormBrakePageIT {
+final class StormBrakePageIT extends OneReader {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
   /** Nobody listens there. */
@@ -36,10 +34,8 @@ final class StormBrakePageIT {
 
   private static final int MANY = REGIONS.size();
 
-  private final RunningSystem system = RunningSystem.get();
   private final ProgramClient client = system.program().client();
   private final String before = client.get("/api/v1/inventory").asText();
-  private final Reader reader = new Reader(system, Look.LIGHT);
 
   @BeforeEach
   void loseAThirdOfTheFleet() {
@@ -50,9 +46,8 @@ final class StormBrakePageIT {
     client.postYaml(IMPORT, "clusters:\n" + clusters);
   }
 
-  @AfterEach
-  void forgetThem() {
-    reader.close();
+  @Override
+  void tidyUp() {
     client.postYaml(IMPORT + "&prune=true", before);
     system.program().awaitHealthy();
   }

@@ -6,11 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import java.util.List;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,23 +16,23 @@ import org.junit.jupiter.api.Test;
  * Tags as somebody gives them in a form, sees them, and filters by them; on the narrowest phone.
  */
 @Tag("slow")
-final class TagsIT {
+final class TagsIT extends OneReader {
   private static final String IMPORT = "/api/v1/inventory/import";
 
-  private final RunningSystem system = RunningSystem.get();
   private final ProgramClient client = system.program().client();
-  private final Reader reader = new Reader(system, Look.PHONE);
-  private final Page page = reader.page();
   private String before = "";
+
+  TagsIT() {
+    super(Look.PHONE);
+  }
 
   @BeforeEach
   void remember() {
     before = client.get("/api/v1/inventory").asText();
   }
 
-  @AfterEach
-  void leave() {
-    reader.close();
+  @Override
+  void tidyUp() {
     client.postYaml(IMPORT, before);
   }
 

@@ -5,23 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import java.util.regex.Pattern;
-import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What must not be overlooked when much happens at once. */
 @Tag("slow")
-final class TroubleIT {
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
+final class TroubleIT extends OneReader {
   private final Trouble trouble =
       new Trouble(system.program().client().get("/api/v1/status"), system.time().now());
-
-  @AfterEach
-  void close() {
-    reader.close();
-  }
 
   @Test
   void whatNeedsAnOperatorStandsAboveWhatEndedHoweverMuchIsNewer() {

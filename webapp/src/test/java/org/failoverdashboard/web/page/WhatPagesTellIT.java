@@ -2,12 +2,12 @@ package org.failoverdashboard.web.page;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.gson.JsonObject;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
-import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.web.system.RunningSystem;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * What somebody reads off the pages of a lab to which nothing happens, but for a frozen standby.
  */
 @Tag("slow")
-final class WhatPagesTellIT {
+final class WhatPagesTellIT extends OneReaderOfFaults {
   /** Of {@link Chromium}'s visitors. */
   private static final ZoneId HERE = ZoneId.of("Europe/Berlin");
 
@@ -56,24 +55,14 @@ final class WhatPagesTellIT {
       }
       """;
 
-  private final RunningSystem system = RunningSystem.get();
-  private final Reader reader = new Reader(system, Look.LIGHT);
-  private final Page page = reader.page();
-
   @BeforeEach
   void beginHealthy() {
     system.program().awaitHealthy();
   }
 
-  @AfterEach
-  void leaveHealthy() {
-    reader.close();
-    system.program().awaitHealthy();
-  }
-
   @Test
   void theOverviewShowsAFrozenStandbyOnTheMapAmongTheRegionsAndInTheCounters() {
-    LabNode standby = standby();
+    LabNode standby = standbyOf(system.catalog());
     reader.signIn("/").awaitLive();
     assertThat(counter("Clusters healthy")).containsText("2 of 2");
     assertThat(counter("Nodes serving")).containsText("5 of 5");
@@ -286,11 +275,6 @@ final class WhatPagesTellIT {
 
   private int pixels(String colour) {
     return (Integer) page.evaluate(PIXELS, colour);
-  }
-
-  private LabNode standby() {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    return system.catalog().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
   }
 
   private Locator counter(String name) {

@@ -1,27 +1,20 @@
 package org.failoverdashboard.web.region;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.InventoryForm;
-import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 
 /**
@@ -58,15 +51,9 @@ public final class Regions {
   }
 
   private static Regions start(Time time) {
-    Path directory = directory();
+    Path directory = Directories.passable("failover-regions");
     LabProgram.Options options =
-        new LabProgram.Options(
-            Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
-            directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
-            Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"),
-            true);
+        Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
         List.of(
             LabSpec.asynchronous("alone", directory.resolve("alone"), HOME),
@@ -76,7 +63,7 @@ public final class Regions {
             LabSpec.asynchronous("stock", directory.resolve("stock"), HOME, FAR));
     Regions started =
         new Regions(
-            directory, LabProgram.start(options, specs, Regions::withoutCoolDown, time), time);
+            directory, LabProgram.start(options, specs, Programs::withoutCoolDown, time), time);
     Runtime.getRuntime().addShutdownHook(new Thread(started::end));
     return started;
   }
@@ -124,31 +111,6 @@ public final class Regions {
 
   private void end() {
     program.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static InventoryForm withoutCoolDown(InventoryForm inventory) {
-    PolicyForm policy = PolicyForm.losing(16L << 20, 0L, 0L);
-    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
-    return new InventoryForm(
-        inventory.regions(),
-        clusters.stream()
-            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
-            .toList());
-  }
-
-  private static Path directory() {
-    try {
-      Path directory = Files.createTempDirectory("failover-regions");
-      // A server that runs as another user has to get through.
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-      return directory;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -13,15 +13,14 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.Map;
 import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.ProgramClient;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,9 +34,8 @@ import org.tukaani.xz.XZInputStream;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EarlierReleaseIT {
   private static final JsonMapper JSON = new JsonMapper();
-  private static final Path REPOSITORY =
-      Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();
-  private static final Path RELEASE = REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
+  private static final Path RELEASE =
+      Programs.REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
 
   private Path directory;
   private Program program;
@@ -46,20 +44,13 @@ final class EarlierReleaseIT {
 
   @BeforeAll
   void open() throws IOException {
-    directory = Files.createTempDirectory("failover-earlier");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+    directory = Directories.passable("failover-earlier");
     unpack(RELEASE.resolve("data.tar.xz"), directory);
     expected = JSON.readTree(RELEASE.resolve("expected.json").toFile());
     program =
         Program.start(
-            new ProgramSettings(
-                REPOSITORY,
-                directory.resolve("data"),
-                PortAllocator.shared().next(),
-                PortAllocator.shared().next(),
-                Map.of("FAILOVER_ADMIN_PASSWORD", "compat-admin-7431"),
-                true,
-                true),
+            Programs.keepingData(
+                directory.resolve("data"), Map.of("FAILOVER_ADMIN_PASSWORD", "compat-admin-7431")),
             new SystemTime());
     program.awaitReady();
     client = ProgramClient.of(program);

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.Programs.basic;
 
 import com.microsoft.playwright.APIRequest;
 import com.microsoft.playwright.APIRequestContext;
@@ -15,8 +16,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.Program;
@@ -110,18 +109,17 @@ final class AccessIT {
       assertThat(denied(playwright, "locked_out")).isGreaterThanOrEqualTo(locked + LOCKED_OUT);
       assertThat(denied(playwright, "invalid_token")).isGreaterThan(token);
     }
-    system.await(
+    system.until(
         "the events",
         () ->
             Stream.of("access.password.locked-out", "access.token.refused", "access.origin.foreign")
-                    .allMatch(remembered()::contains)
-                ? Optional.of(true)
-                : Optional.empty());
+                .allMatch(remembered()::contains));
   }
 
   private String remembered() {
     try {
-      return get("/api/v1/events?stream=access&limit=200", basic(program.adminPassword())).body();
+      return get("/api/v1/events?stream=access&limit=200", basic("admin", program.adminPassword()))
+          .body();
     } catch (IOException | InterruptedException e) {
       throw new AssertionError(e);
     }
@@ -197,13 +195,13 @@ final class AccessIT {
 
   @Test
   void aWrongPasswordOrAForgedTokenIsNoIdentity() throws Exception {
-    assertThat(get("/api/v1/status", basic("wrong")).statusCode()).isEqualTo(401);
+    assertThat(get("/api/v1/status", basic("admin", "wrong")).statusCode()).isEqualTo(401);
     assertThat(get("/api/v1/status", "Bearer a.b.c").statusCode()).isEqualTo(401);
   }
 
   @Test
   void theRightPasswordIsAnIdentity() throws Exception {
-    HttpResponse<String> answer = get("/api/v1/status", basic(program.adminPassword()));
+    HttpResponse<String> answer = get("/api/v1/status", basic("admin", program.adminPassword()));
 
     assertThat(answer.statusCode()).isEqualTo(200);
     assertThat(answer.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
@@ -212,7 +210,7 @@ final class AccessIT {
   @Test
   void aPageOfAnotherSiteChangesNothing() throws Exception {
     HttpRequest pause =
-        request("/api/v1/clusters/orders/pause", basic(program.adminPassword()))
+        request("/api/v1/clusters/orders/pause", basic("admin", program.adminPassword()))
             .header("Origin", "https://elsewhere.example")
             .POST(BodyPublishers.noBody())
             .build();
@@ -245,14 +243,5 @@ final class AccessIT {
   private HttpRequest.Builder request(String path, @Nullable String identity) {
     HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(program.uri() + path));
     return identity == null ? request : request.header("Authorization", identity);
-  }
-
-  private static String basic(String password) {
-    return basic("admin", password);
-  }
-
-  private static String basic(String user, String password) {
-    byte[] pair = (user + ":" + password).getBytes(StandardCharsets.UTF_8);
-    return "Basic " + Base64.getEncoder().encodeToString(pair);
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -17,9 +16,10 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,16 +29,13 @@ import org.junit.jupiter.api.Test;
 /** The program with a control database in which its role may not make tables. */
 @Tag("slow")
 final class RefusedTablesIT {
-  private static final Path REPOSITORY =
-      Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();
 
   private final Time time = new SystemTime();
   private Path directory;
 
   @BeforeEach
-  void makeDirectory() throws IOException {
-    directory = Files.createTempDirectory("failover-refused");
-    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
+  void makeDirectory() {
+    directory = Directories.passable("failover-refused");
   }
 
   @AfterEach
@@ -104,11 +101,8 @@ final class RefusedTablesIT {
 
   private Program start(int database) {
     return Program.start(
-        new ProgramSettings(
-            REPOSITORY,
+        Programs.fresh(
             directory.resolve("data"),
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
             Map.of(
                 "FAILOVER_DB_HOST",
                 "127.0.0.1",
@@ -117,9 +111,7 @@ final class RefusedTablesIT {
                 "FAILOVER_DB_PASSWORD",
                 "secret",
                 "FAILOVER_AGENT_PORT",
-                "0"),
-            false,
-            true),
+                "0")),
         time);
   }
 

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -60,17 +59,17 @@ final class AlertsIT {
     LabNode standby =
         orders.nodes().stream().filter(node -> !node.equals(primary)).findFirst().orElseThrow();
     try (Hearers hearers = hearers("orders", "lag")) {
-      execute(standby, "select pg_wal_replay_pause()");
-      execute(
-          primary,
-          "select pg_logical_emit_message(false, 'test', repeat('x', 1000000))"
-              + " from generate_series(1, 60)");
+      Sql.on(standby).execute("select pg_wal_replay_pause()");
+      Sql.on(primary)
+          .execute(
+              "select pg_logical_emit_message(false, 'test', repeat('x', 1000000))"
+                  + " from generate_series(1, 60)");
 
       awaitMessages(hearers, 1);
-      execute(standby, "select pg_wal_replay_resume()");
+      Sql.on(standby).execute("select pg_wal_replay_resume()");
       assertHeardOnce(hearers, "The standby " + standby.name() + " is ");
     } finally {
-      execute(standby, "select pg_wal_replay_resume()");
+      Sql.on(standby).execute("select pg_wal_replay_resume()");
     }
   }
 
@@ -147,12 +146,5 @@ final class AlertsIT {
                             .contains(words)
                             .hasSizeLessThan(LOCK_SCREEN),
                     over -> assertThat(over).startsWith("Over: ")));
-  }
-
-  private static void execute(LabNode node, String sql) throws SQLException {
-    try (Connection connection = node.server().connect("postgres");
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    }
   }
 }

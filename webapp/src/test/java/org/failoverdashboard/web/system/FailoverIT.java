@@ -95,17 +95,7 @@ final class FailoverIT {
   /** The newest incident of the node, once it has ended and the node is back. */
   private JsonNode endedIncident(LabNode killed) {
     system.program().awaitHealthy();
-    return system.await("the end of the incident", () -> newest(killed));
-  }
-
-  private Optional<JsonNode> newest(LabNode killed) {
-    for (JsonNode incident :
-        system.program().client().get("/api/v1/incidents?limit=10").path("items")) {
-      if (incident.path("old_primary").asText().equals(killed.name())) {
-        return Optional.of(incident).filter(found -> !found.path("ended_at").isNull());
-      }
-    }
-    return Optional.empty();
+    return system.endedIncident(killed);
   }
 
   private static Optional<Boolean> writesOn(LabWriter writer, LabNode node) {

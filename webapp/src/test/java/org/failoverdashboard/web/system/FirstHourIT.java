@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,9 +35,7 @@ final class FirstHourIT {
   @Test
   void tenCommandsLeadToAClusterThatIsFailedOver() throws Exception {
     assumeTrue(DebianHosts.arePossible(), "only root may make hosts with networks of their own");
-    Path repository = Path.of(System.getProperty("failover.repository", ".."));
-    try (DebianHosts hosts =
-        DebianHosts.start(directory, repository.toAbsolutePath().normalize())) {
+    try (DebianHosts hosts = DebianHosts.start(directory, Programs.REPOSITORY)) {
       hosts.awaitReady();
       follow(hosts);
     }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Test;
@@ -128,14 +127,12 @@ final class InventoryIT extends UnchangedInventory {
               rest.put("/clusters/catalog/policy", policy.header("ETag"), policy.text()).status())
           .isEqualTo(200);
       assertThat(tags("/clusters/catalog")).containsExactly("black-friday");
-      system.await(
+      system.until(
           "the tags of before in the past",
           () ->
               tags("/clusters/catalog/status?as_of=" + old).equals(List.of("team:shop", "tier-2"))
-                      && tags("/clusters/catalog/status?as_of=" + time.now())
-                          .equals(List.of("black-friday"))
-                  ? Optional.of(true)
-                  : Optional.empty());
+                  && tags("/clusters/catalog/status?as_of=" + time.now())
+                      .equals(List.of("black-friday")));
     } finally {
       retag(cluster, "team:shop", "tier-2");
     }
@@ -149,12 +146,8 @@ final class InventoryIT extends UnchangedInventory {
   }
 
   private void awaitTags(String... tags) {
-    system.await(
-        "the tags " + List.of(tags),
-        () ->
-            tags("/clusters/catalog/status").equals(List.of(tags))
-                ? Optional.of(true)
-                : Optional.empty());
+    system.until(
+        "the tags " + List.of(tags), () -> tags("/clusters/catalog/status").equals(List.of(tags)));
   }
 
   private List<String> tags(String path) {

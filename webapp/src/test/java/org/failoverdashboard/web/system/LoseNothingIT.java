@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.sql.Statement;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Sql;
 import org.junit.jupiter.api.Test;
 
 /** The order that has commits wait for a standby, on real servers. */
@@ -75,12 +77,8 @@ final class LoseNothingIT extends UnchangedInventory {
         });
   }
 
-  private static void alter(LabNode node, String change) throws SQLException {
-    try (Connection server = node.server().connect("postgres");
-        Statement statement = server.createStatement()) {
-      statement.execute("ALTER SYSTEM " + change);
-      statement.execute("SELECT pg_reload_conf()");
-    }
+  private static void alter(LabNode node, String change) {
+    Sql.on(node).execute("ALTER SYSTEM " + change, "SELECT pg_reload_conf()");
   }
 
   private static String shown(LabNode node, String setting) throws SQLException {

@@ -12,13 +12,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.time.SystemTime;
+import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -86,13 +86,7 @@ final class LostRegionIT {
 
   private LabProgram start(Path directory) {
     LabProgram.Options options =
-        new LabProgram.Options(
-            Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize(),
-            directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
-            Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"),
-            true);
+        Programs.inLab(directory, Map.of("FAILOVER_PASSWORD_ITERATIONS", "1000"));
     List<LabSpec> specs =
         IntStream.rangeClosed(1, CLUSTERS)
             .mapToObj("shop-%02d"::formatted)

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -49,7 +50,7 @@ final class OrderedSwitchoverIT {
     LabNode to = orders.nodes().stream().filter(node -> node != from).findFirst().orElseThrow();
     try (LabWriter writer =
         LabWriter.start(orders, Duration.ofMillis(5), Duration.ofSeconds(2), system.time())) {
-      system.await("some commits", () -> present(writer.acknowledged().size() > 100));
+      system.until("some commits", () -> writer.acknowledged().size() > 100);
       long began = system.time().nanoTime() - Duration.ofMillis(100).toNanos();
 
       Rest.Answer dry = order(to, "\"dry_run\": true");
@@ -62,24 +63,23 @@ final class OrderedSwitchoverIT {
       assertThat(operation.path("state").asText()).as(operation.toString()).isEqualTo("COMPLETED");
       assertThat(operation.path("new_primary").asText()).isEqualTo(to.name());
       assertThat(steps(operation)).contains("QUIESCE", "CUT", "PROMOTE", "PROVE", "REPOINT");
-      system.await("writes on the target", () -> present(writesOn(writer, to)));
+      system.until("writes on the target", () -> writesOn(writer, to));
       Gap gap = writer.longestGapSince(began).orElseThrow();
       OUT.printf("switchover: writes were out for %.1f ms%n", gap.length().toNanos() / 1e6);
       assertThat(writer.lostRows(to)).isEmpty();
-      system.await("the old primary", () -> present(from.streamsFrom(to)));
+      system.until("the old primary", () -> from.streamsFrom(to));
       assertThat(writer.lostRows(to)).isEmpty();
       assertIncident(operation, from, to);
       assertOneChainOfEvents(operation);
-      system.await(
+      system.until(
           "the webhook",
           () ->
-              present(
-                  system.inbox().letters().stream()
-                      .map(Inbox.Letter::event)
-                      .anyMatch(event ->
-                          event.path("type").asText().equals("incident.published")
-                              && event.path("incident").equals(operation.path("incident")))));
-      system.await("history to tell of the term and the primary", this::toldAsStored);
+              system.inbox().letters().stream()
+                  .map(Inbox.Letter::event)
+                  .anyMatch(event ->
+                      event.path("type").asText().equals("incident.published")
+                          && event.path("incident").equals(operation.path("incident"))));
+      system.until("history to tell of the term and the primary", this::toldAsStored);
     }
   }
 
@@ -108,13 +108,13 @@ final class OrderedSwitchoverIT {
   }
 
   /** Whether replaying all events gives the inventory as it is, this switchover among them. */
-  private Optional<Boolean> toldAsStored() throws SQLException {
+  private boolean toldAsStored() throws SQLException {
     PostgresServer server = Objects.requireNonNull(system.program().program().database());
     PGSimpleDataSource control = new PGSimpleDataSource();
     control.setUrl(server.jdbcUrl("failover"));
     control.setUser(server.settings().superuser());
     control.setPassword(server.settings().password());
-    return present(StandaloneHistory.proveInventory(control).holds());
+    return StandaloneHistory.proveInventory(control).holds();
   }
 
   private void assertIncident(JsonNode operation, LabNode from, LabNode to)
@@ -134,7 +134,8 @@ final class OrderedSwitchoverIT {
   @Test
   void theSameKeyWithTheSameOrderIsTheSameOperation() throws IOException, InterruptedException {
     String body =
-        "{\"reason\": \"the same twice\", \"target\": \"%s\"}".formatted(standbyOfCatalog());
+        "{\"reason\": \"the same twice\", \"target\": \"%s\"}"
+            .formatted(standbyOf(system.catalog()).name());
 
     Rest.Answer first = keyed("key-7", body);
     ended(first);
@@ -247,16 +248,6 @@ final class OrderedSwitchoverIT {
             .POST(BodyPublishers.ofString(body)));
   }
 
-  /** A standby of the catalog. */
-  private String standbyOfCatalog() {
-    LabNode primary = system.catalog().primary().orElseThrow();
-    return system.catalog().nodes().stream()
-        .filter(node -> node != primary)
-        .findFirst()
-        .orElseThrow()
-        .name();
-  }
-
   private JsonNode ended(Rest.Answer ordered) throws IOException {
     String id = ordered.json().path("operation").path("id").asText();
     return system.await("the end of operation " + id, () -> operation(id));
@@ -272,10 +263,6 @@ final class OrderedSwitchoverIT {
     List<String> steps = new ArrayList<>();
     operation.path("steps").forEach(step -> steps.add(step.path("step").asText()));
     return steps;
-  }
-
-  private static Optional<Boolean> present(boolean condition) {
-    return condition ? Optional.of(true) : Optional.empty();
   }
 
   private static boolean writesOn(LabWriter writer, LabNode node) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.failoverdashboard.web.system.RunningSystem.standbyOf;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -116,16 +117,14 @@ final class PausesIT extends UnchangedInventory {
 
   /** The last of their kind: another test may have ordered the same before. */
   private void awaitTold(String stream, String... inOrder) {
-    system.await(
+    system.until(
         "the events " + List.of(inOrder),
         () -> {
           List<String> told = told(stream);
           List<String> wanted = List.of(inOrder);
           told.retainAll(wanted);
           int before = Math.max(0, told.size() - wanted.size());
-          return told.subList(before, told.size()).equals(wanted)
-              ? Optional.of(true)
-              : Optional.empty();
+          return told.subList(before, told.size()).equals(wanted);
         });
   }
 

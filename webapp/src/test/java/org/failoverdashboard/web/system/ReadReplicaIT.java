@@ -17,7 +17,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,20 +73,14 @@ class ReadReplicaIT {
   }
 
   private Program start() {
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath();
     return Program.start(
-        new ProgramSettings(
-            repository.normalize(),
+        Programs.fresh(
             directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
             Map.of(
                 "FAILOVER_REPLICA_HOST",
                 "127.0.0.1",
                 "FAILOVER_REPLICA_PORT",
-                Integer.toString(port)),
-            false,
-            true),
+                Integer.toString(port))),
         system.time());
   }
 

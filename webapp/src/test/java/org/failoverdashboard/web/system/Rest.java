@@ -9,9 +9,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.web.Programs;
 
 /** The program's REST as the administrator sees it: status, headers and body as they are. */
 public final class Rest {
@@ -22,9 +21,8 @@ public final class Rest {
   private final String authorization;
 
   public Rest(Program program) {
-    byte[] pair = ("admin:" + program.adminPassword()).getBytes(StandardCharsets.UTF_8);
     base = program.uri();
-    authorization = "Basic " + Base64.getEncoder().encodeToString(pair);
+    authorization = Programs.basic("admin", program.adminPassword());
   }
 
   /** What came back. */

@@ -1,26 +1,24 @@
 package org.failoverdashboard.web.system;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.regions.api.edits.ClusterForm;
-import org.failoverdashboard.regions.api.edits.InventoryForm;
-import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
+import org.failoverdashboard.web.Programs;
+import org.failoverdashboard.web.fleet.Await;
 
 /**
  * The built WAR in a real Liberty, with a real control database and Redis, watching two real
@@ -29,7 +27,6 @@ import org.failoverdashboard.regions.api.time.Time;
  * healthy.
  */
 public final class RunningSystem {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String FAR =
       """
       regions:
@@ -44,7 +41,6 @@ public final class RunningSystem {
   public static final String HOME = "eu-central-1";
 
   private static final String INCIDENTS = "/api/v1/incidents?limit=10";
-  private static final Duration POLL = Duration.ofMillis(50);
 
   private final LabProgram program;
   private final Path directory;
@@ -91,6 +87,11 @@ public final class RunningSystem {
     return program.lab().cluster("catalog");
   }
 
+  public static LabNode standbyOf(LabCluster cluster) {
+    LabNode primary = cluster.primary().orElseThrow();
+    return cluster.nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
+  }
+
   /**
    * The inventory of a cluster {@code far} that is none of the lab's: a server of it, past the
    * lab's network, as any server of the world.
@@ -117,6 +118,21 @@ public final class RunningSystem {
                 .filter(each -> !each.path("ended_at").isNull())
                 .map(each -> each.path("id").asText())
                 .findFirst());
+  }
+
+  /** Waits until the newest incident in which that node was the primary has ended. */
+  public JsonNode endedIncident(LabNode old) {
+    return await(
+        "the end of the incident",
+        () ->
+            program
+                .client()
+                .get(INCIDENTS)
+                .path("items")
+                .valueStream()
+                .filter(each -> each.path("old_primary").asText().equals(old.name()))
+                .findFirst()
+                .filter(newest -> !newest.path("ended_at").isNull()));
   }
 
   /**
@@ -157,44 +173,30 @@ public final class RunningSystem {
     return time;
   }
 
-  /** Whether there is something by now. */
-  @FunctionalInterface
-  public interface Question<T, X extends Exception> {
-    Optional<T> answer() throws X;
+  /** Waits until there is what the question asks for, at most a minute. */
+  public <T, X extends Exception> T await(String what, Await.Question<T, X> question) throws X {
+    return new Await(time).answer(what, Await.LIMIT, question);
   }
 
-  /** Waits until there is what the question asks for, at most a minute. */
-  public <T, X extends Exception> T await(String what, Question<T, X> question) throws X {
-    long limit = time.nanoTime() + LIMIT.toNanos();
-    while (true) {
-      Optional<T> answer = question.answer();
-      if (answer.isPresent()) {
-        return answer.get();
-      }
-      if (time.nanoTime() - limit > 0) {
-        throw new AssertionError("Waited " + LIMIT.toSeconds() + " s in vain for " + what);
-      }
-      try {
-        time.sleep(POLL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new AssertionError("interrupted while waiting for " + what, e);
-      }
-    }
+  /** Whether it is so by now. */
+  @FunctionalInterface
+  public interface Condition<X extends Exception> {
+    boolean holds() throws X;
+  }
+
+  /** Waits until it holds, at most a minute. */
+  public <X extends Exception> void until(String what, Condition<X> condition) throws X {
+    this.<Boolean, X>await(what, () -> condition.holds() ? Optional.of(true) : Optional.empty());
   }
 
   private static RunningSystem start() {
     Time time = new SystemTime();
-    Path directory = directory();
+    Path directory = Directories.passable("failover-system");
     Inbox inbox = Inbox.open();
     int agentPort = PortAllocator.shared().next();
-    Path repository = Path.of(System.getProperty("failover.repository", "..")).normalize();
     LabProgram.Options options =
-        new LabProgram.Options(
-            repository.toAbsolutePath(),
+        Programs.inLab(
             directory,
-            PortAllocator.shared().next(),
-            PortAllocator.shared().next(),
             Map.of(
                 "FAILOVER_WEBHOOK_URL",
                 inbox.address().toString(),
@@ -205,46 +207,20 @@ public final class RunningSystem {
                 "FAILOVER_OBSERVER_REGION",
                 HOME,
                 "FAILOVER_REDIS_REGION",
-                HOME),
-            true);
+                HOME));
     List<LabSpec> specs =
         List.of(
             LabSpec.synchronous(
                 "orders", directory.resolve("orders"), HOME, "us-east-1", "ap-southeast-2"),
             LabSpec.asynchronous(
                 "catalog", directory.resolve("catalog"), "eu-west-1", "us-west-2"));
-    LabProgram program = LabProgram.start(options, specs, RunningSystem::withoutCoolDown, time);
+    LabProgram program = LabProgram.start(options, specs, Programs::withoutCoolDown, time);
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(program, directory)));
     return new RunningSystem(program, directory, inbox, agentPort, time);
   }
 
-  private static InventoryForm withoutCoolDown(InventoryForm inventory) {
-    PolicyForm policy = PolicyForm.losing(16L << 20, 0L, 0L);
-    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
-    return new InventoryForm(
-        inventory.regions(),
-        clusters.stream()
-            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
-            .toList());
-  }
-
-  private static Path directory() {
-    try {
-      Path directory = Files.createTempDirectory("failover-system");
-      // A server that runs as another user has to get through.
-      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx--x--x"));
-      return directory;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private static void end(LabProgram program, Path directory) {
     program.close();
-    try {
-      BinaryCache.deleteTree(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Directories.delete(directory);
   }
 }

@@ -3,8 +3,6 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import org.failoverdashboard.lab.LabCluster;
-import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
@@ -24,10 +22,5 @@ abstract class UnchangedInventory {
   @AfterEach
   void whatATestMadeIsGone() throws IOException, InterruptedException {
     assertThat(rest.get("/inventory").text()).isEqualTo(before);
-  }
-
-  static LabNode standbyOf(LabCluster cluster) {
-    LabNode primary = cluster.primary().orElseThrow();
-    return cluster.nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
   }
 }

@@ -1,0 +1,69 @@
+package org.failoverdashboard.web;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.failoverdashboard.embedded.PortAllocator;
+import org.failoverdashboard.embedded.Program;
+import org.failoverdashboard.embedded.ProgramSettings;
+import org.failoverdashboard.lab.LabProgram;
+import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+
+/** How tests set the built program up, and get at it. */
+public final class Programs {
+  public static final Path REPOSITORY =
+      Path.of(System.getProperty("failover.repository", "..")).toAbsolutePath().normalize();
+
+  private Programs() {}
+
+  /** On ports that nobody has, without the data of an earlier start. */
+  public static ProgramSettings fresh(Path directory, Map<String, String> environment) {
+    return settings(directory, environment, false);
+  }
+
+  /** On ports that nobody has, with the data that the directory holds. */
+  public static ProgramSettings keepingData(Path directory, Map<String, String> environment) {
+    return settings(directory, environment, true);
+  }
+
+  private static ProgramSettings settings(
+      Path directory, Map<String, String> environment, boolean keepData) {
+    PortAllocator ports = PortAllocator.shared();
+    return new ProgramSettings(
+        REPOSITORY, directory, ports.next(), ports.next(), environment, keepData, true);
+  }
+
+  /** With a lab, on ports that nobody has. */
+  public static LabProgram.Options inLab(Path directory, Map<String, String> environment) {
+    PortAllocator ports = PortAllocator.shared();
+    return new LabProgram.Options(
+        REPOSITORY, directory, ports.next(), ports.next(), environment, true);
+  }
+
+  public static InventoryForm withoutCoolDown(InventoryForm inventory) {
+    PolicyForm policy = PolicyForm.losing(16L << 20, 0L, 0L);
+    List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
+    return new InventoryForm(
+        inventory.regions(),
+        clusters.stream()
+            .map(c -> new ClusterForm(c.name(), policy, c.paused(), c.tags(), c.nodes()))
+            .toList());
+  }
+
+  /** Its own control database, as the superuser. */
+  public static Sql control(Program program) {
+    return Sql.on(Objects.requireNonNull(program.database()), "failover");
+  }
+
+  /** The header {@code Authorization} for a name and a password. */
+  public static String basic(String name, String password) {
+    byte[] pair = (name + ":" + password).getBytes(StandardCharsets.UTF_8);
+    return "Basic " + Base64.getEncoder().encodeToString(pair);
+  }
+}
