@@ -6,12 +6,14 @@ import java.time.Duration;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Scenarios 8 and 9: the standbys that are left do not hold what was acknowledged, or not the same.
  */
 @InFaultLab
+@Tag("slow")
 class LastStandbyIT {
   @Test
   void scenario8_aStaleStandbyThatIsTheOnlyOneLeftIsRefusedWithTheBytesAtRisk(FaultLab lab) {

@@ -12,9 +12,11 @@ import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** People see and end their own sessions; what nobody uses ends by itself. */
+@Tag("slow")
 final class OwnSessionsIT {
   private static final String ME = "/api/v1/me";
   private static final String SESSIONS = "/api/v1/me/sessions";

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What docs/metrics says of metrics is what the program tells; Prometheus' own promtool understands
  * its rules, its dashboards and the list of exporters.
  */
+@Tag("slow")
 final class MetricsIT {
   private static final Path DOCS = Path.of("..", "docs");
   private static final Path FILES = DOCS.resolve("metrics");

@@ -49,11 +49,13 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What goes after two years, and what stays all the same; by the program's own connection. */
+@Tag("slow")
 class RetentionIT extends StoredHistory {
   private static final Time TIME = new SystemTime();
   private static final String ORDERS = "cluster:orders";

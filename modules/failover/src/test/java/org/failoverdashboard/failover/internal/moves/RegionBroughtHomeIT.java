@@ -18,9 +18,11 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clusters come home to a region that was emptied. */
+@Tag("slow")
 final class RegionBroughtHomeIT extends MovedClusters {
   @Test
   void aClusterComesHomeOnceItsOldPrimaryHasCaughtUp() throws SQLException {
