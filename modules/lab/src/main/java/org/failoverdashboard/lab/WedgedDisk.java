@@ -40,12 +40,13 @@ public final class WedgedDisk implements AutoCloseable {
   public static WedgedDisk under(LabNode primary, Time time) {
     PostgresServer server = primary.server();
     try {
-      execute(
-          server,
-          "ALTER SYSTEM SET commit_delay = 100000",
-          "ALTER SYSTEM SET commit_siblings = 0",
-          "SELECT pg_reload_conf()");
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        // Each time, since the end of an attempt takes the delay away.
+        execute(
+            server,
+            "ALTER SYSTEM SET commit_delay = 100000",
+            "ALTER SYSTEM SET commit_siblings = 0",
+            "SELECT pg_reload_conf()");
         WedgedDisk wedged = stopOneThatFlushes(server, time);
         if (!commits(server)) {
           return wedged;
