@@ -10,7 +10,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.LabProgram;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.edits.ClusterForm;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
@@ -57,8 +57,8 @@ public final class Programs {
   }
 
   /** Its own control database, as the superuser. */
-  public static Sql control(Program program) {
-    return Sql.on(Objects.requireNonNull(program.database()), "failover");
+  public static SqlClient control(Program program) {
+    return SqlClient.on(Objects.requireNonNull(program.database()), "failover");
   }
 
   /** The header {@code Authorization} for a name and a password. */

@@ -14,7 +14,7 @@ import java.util.List;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
@@ -149,7 +149,7 @@ final class ControlRoom implements AutoCloseable {
   }
 
   void script(String sql) {
-    new Sql(this::connect).execute(sql);
+    new SqlClient(this::connect).execute(sql);
   }
 
   String text(String sql, @Nullable Object... parameters) {

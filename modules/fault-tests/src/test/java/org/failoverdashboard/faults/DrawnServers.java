@@ -27,7 +27,7 @@ import org.failoverdashboard.faults.DrawnCluster.Habit;
 import org.failoverdashboard.faults.DrawnCluster.Synchronous;
 import org.failoverdashboard.lab.DataDirectories;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -324,7 +324,7 @@ final class DrawnServers implements AutoCloseable {
   }
 
   private static List<Long> feedOn(PostgresServer server) {
-    return Sql.on(server, "app").numbers("select id from feed order by id");
+    return SqlClient.on(server, "app").numbers("select id from feed order by id");
   }
 
   /**

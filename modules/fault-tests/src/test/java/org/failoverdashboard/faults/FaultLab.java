@@ -21,7 +21,7 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.Nodes;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.FaultProxy;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -337,12 +337,12 @@ final class FaultLab implements AutoCloseable {
 
   /** Runs as the superuser, behind all proxies. */
   void execute(LabNode node, String... commands) {
-    Sql.on(node).execute(commands);
+    SqlClient.on(node).execute(commands);
   }
 
   /** The first column of the first row, as the superuser, behind all proxies. */
   static String text(LabNode node, String question) {
-    return String.valueOf(Sql.on(node).text(question));
+    return String.valueOf(SqlClient.on(node).text(question));
   }
 
   /** The timeline on which that primary writes. */

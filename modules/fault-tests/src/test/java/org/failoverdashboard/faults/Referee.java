@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +66,7 @@ final class Referee implements AutoCloseable {
   static Referee start(List<LabNode> nodes, Credentials client, String greeting, Time time)
       throws SQLException {
     LabNode primary = nodes.stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
-    Sql.on(primary.server(), "app")
+    SqlClient.on(primary.server(), "app")
         .execute(
             "create table if not exists referee (id bigint primary key)",
             "grant all on referee to " + client.user());
@@ -130,7 +130,8 @@ final class Referee implements AutoCloseable {
   /** Acknowledged writes that the node does not have; asked behind its proxies. */
   List<Long> lostOn(LabNode node) {
     List<Write> promised = List.copyOf(writes);
-    Set<Long> kept = Set.copyOf(Sql.on(node.server(), "app").numbers("select id from referee"));
+    Set<Long> kept =
+        Set.copyOf(SqlClient.on(node.server(), "app").numbers("select id from referee"));
     return promised.stream().map(Write::id).filter(id -> !kept.contains(id)).toList();
   }
 

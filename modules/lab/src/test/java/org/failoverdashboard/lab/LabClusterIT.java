@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.Latency;
 import org.failoverdashboard.lab.writers.AcknowledgedCommit;
 import org.failoverdashboard.lab.writers.Gap;
@@ -36,7 +36,7 @@ class LabClusterIT {
       awaitCommits(cluster, writer, 20);
       old.server().killHost();
       LabNode standby = furthest(cluster, old);
-      Sql.on(standby).execute("SELECT pg_promote()");
+      SqlClient.on(standby).execute("SELECT pg_promote()");
       assertThat(cluster.rejoin(old.name(), standby.name())).isTrue();
       assertThat(cluster.rejoin(old.name(), standby.name())).isFalse();
       int before = writer.acknowledged().size();
@@ -98,6 +98,6 @@ class LabClusterIT {
   }
 
   private static Lsn received(LabNode node) {
-    return Lsn.parse(Sql.on(node).text("SELECT pg_last_wal_receive_lsn()::text"));
+    return Lsn.parse(SqlClient.on(node).text("SELECT pg_last_wal_receive_lsn()::text"));
   }
 }

@@ -26,7 +26,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.Directories;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
@@ -415,7 +415,7 @@ class RotateKeyIT {
         """;
     boolean ended = false;
     while (!ended) {
-      ended = !Sql.on(control).texts(end).isEmpty();
+      ended = !SqlClient.on(control).texts(end).isEmpty();
     }
   }
 
@@ -446,6 +446,6 @@ class RotateKeyIT {
   }
 
   private void execute(String sql) {
-    Sql.on(control).execute(sql);
+    SqlClient.on(control).execute(sql);
   }
 }

@@ -11,7 +11,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.access.AccessRule.Way;
 import org.failoverdashboard.web.system.RunningSystem;
@@ -183,7 +183,7 @@ final class DatabaseAwayIT {
   }
 
   private void execute(String sql) {
-    Sql.on(database, "postgres").execute(sql);
+    SqlClient.on(database, "postgres").execute(sql);
   }
 
   /** Its host is there and does not answer: nobody waits for long. */

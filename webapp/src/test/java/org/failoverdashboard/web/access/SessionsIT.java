@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.failoverdashboard.embedded.Program;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.jose4j.jwa.AlgorithmConstraints;
@@ -152,7 +152,7 @@ final class SessionsIT {
 
   @Test
   void refreshTokensAndKeysAreNotStoredAsTheyAre() throws Exception {
-    Sql control = Programs.control(program);
+    SqlClient control = Programs.control(program);
     assertThat(control.number("select count(*) from refresh_token where hash like '%.%'")).isZero();
     assertThat(control.number("select count(*) from signing_key")).isPositive();
   }

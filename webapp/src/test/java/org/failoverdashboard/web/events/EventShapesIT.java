@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.ProgramClient;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
@@ -63,7 +63,7 @@ class EventShapesIT {
 
   private Optional<String> recorded(String type) {
     String query = "select type from event where type = '" + type + "' limit 1";
-    return new Sql(this::connect).texts(query).stream().findFirst();
+    return new SqlClient(this::connect).texts(query).stream().findFirst();
   }
 
   private Connection connect() throws SQLException {

@@ -13,7 +13,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProgramSecrets;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** The control database of the fleet, and what stands in it: asked past every proxy. */
@@ -134,12 +134,12 @@ final class ControlDatabase implements AutoCloseable {
 
   /** The first column of every row. */
   List<String> rows(String sql) {
-    return Sql.on(server, NAME).texts(sql);
+    return SqlClient.on(server, NAME).texts(sql);
   }
 
   void execute(String database, String sql) {
     // It stays possible to end what makes everything read-only.
-    Sql.on(server, database).execute("set default_transaction_read_only = off", sql);
+    SqlClient.on(server, database).execute("set default_transaction_read_only = off", sql);
   }
 
   void stop() {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -115,6 +115,6 @@ final class ControlDatabaseLostIT extends WholeFleet {
   }
 
   private static String upstream(LabNode node) {
-    return Sql.on(node).text("show primary_conninfo");
+    return SqlClient.on(node).text("show primary_conninfo");
   }
 }

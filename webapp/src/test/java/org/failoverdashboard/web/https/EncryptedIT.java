@@ -21,7 +21,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.network.Authorities;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterAll;
@@ -139,7 +139,7 @@ final class EncryptedIT {
   }
 
   private void endConnections() {
-    Sql.on(installation.database(), "postgres")
+    SqlClient.on(installation.database(), "postgres")
         .execute(
             "select pg_terminate_backend(pid) from pg_stat_activity where datname = 'failover'");
   }

@@ -19,7 +19,7 @@ import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.lab.fixture.Directories;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
@@ -63,7 +63,7 @@ final class EncryptedInstallation implements AutoCloseable {
             time);
     server.start();
     server.show(shown);
-    Sql.on(server, "postgres").execute("create database failover");
+    SqlClient.on(server, "postgres").execute("create database failover");
     return server;
   }
 
@@ -134,7 +134,7 @@ final class EncryptedInstallation implements AutoCloseable {
 
   /** How many connections of the program the control database has, encrypted or not. */
   long connections(boolean encrypted) {
-    return Sql.on(database, "postgres")
+    return SqlClient.on(database, "postgres")
         .number(
             "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
                 + " where datname = 'failover' and ssl = "

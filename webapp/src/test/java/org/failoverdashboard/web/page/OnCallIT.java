@@ -14,7 +14,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.ProgramClient.Answer;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -113,8 +113,8 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   private static void waitForStandbysAgain(LabNode primary) {
-    Sql.on(primary).execute("alter system reset synchronous_standby_names");
-    Sql.on(primary).execute("select pg_reload_conf()");
+    SqlClient.on(primary).execute("alter system reset synchronous_standby_names");
+    SqlClient.on(primary).execute("select pg_reload_conf()");
   }
 
   private long downtime() {
@@ -159,14 +159,14 @@ final class OnCallIT extends OneReaderOfFaults {
             .findFirst()
             .orElseThrow();
     reader.signIn("/").awaitLive();
-    Sql.on(standby).execute("select pg_wal_replay_pause()");
+    SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
       Locator row = reader.find("tr[data-cluster=catalog]");
       assertThat(row.locator("[data-label=State]")).hasText("Cannot fail over");
       assertThat(reader.find("#counters [data-key='Clusters healthy']")).containsText("1 of 2");
       everywhere("on-call-not-ready", row.locator("[data-label=State] .badge"));
     } finally {
-      Sql.on(standby).execute("select pg_wal_replay_resume()");
+      SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
     assertThat(reader.find("tr[data-cluster=catalog] [data-label=State]")).hasText("Healthy");
   }

@@ -10,7 +10,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -96,7 +96,7 @@ final class OverTimeIT extends OneReader {
             .filter(node -> !node.equals(primary))
             .findFirst()
             .orElseThrow();
-    Sql.on(standby).execute("select pg_wal_replay_pause()");
+    SqlClient.on(standby).execute("select pg_wal_replay_pause()");
     try {
       system.await(
           "a standby that lags",
@@ -112,7 +112,7 @@ final class OverTimeIT extends OneReader {
               Pattern.compile(standby.name() + " lags since .*\\d\\d:\\d\\d .*more than"));
       reader.inspectEverywhere("lags-since");
     } finally {
-      Sql.on(standby).execute("select pg_wal_replay_resume()");
+      SqlClient.on(standby).execute("select pg_wal_replay_resume()");
       system.program().awaitHealthy();
     }
   }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.web.fleet.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -59,17 +59,17 @@ final class AlertsIT {
     LabNode standby =
         orders.nodes().stream().filter(node -> !node.equals(primary)).findFirst().orElseThrow();
     try (Hearers hearers = hearers("orders", "lag")) {
-      Sql.on(standby).execute("select pg_wal_replay_pause()");
-      Sql.on(primary)
+      SqlClient.on(standby).execute("select pg_wal_replay_pause()");
+      SqlClient.on(primary)
           .execute(
               "select pg_logical_emit_message(false, 'test', repeat('x', 1000000))"
                   + " from generate_series(1, 60)");
 
       awaitMessages(hearers, 1);
-      Sql.on(standby).execute("select pg_wal_replay_resume()");
+      SqlClient.on(standby).execute("select pg_wal_replay_resume()");
       assertHeardOnce(hearers, "The standby " + standby.name() + " is ");
     } finally {
-      Sql.on(standby).execute("select pg_wal_replay_resume()");
+      SqlClient.on(standby).execute("select pg_wal_replay_resume()");
     }
   }
 

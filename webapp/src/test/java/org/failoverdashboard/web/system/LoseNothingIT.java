@@ -10,7 +10,7 @@ import java.sql.Statement;
 import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.junit.jupiter.api.Test;
 
 /** The order that has commits wait for a standby, on real servers. */
@@ -78,7 +78,7 @@ final class LoseNothingIT extends UnchangedInventory {
   }
 
   private static void alter(LabNode node, String change) {
-    Sql.on(node).execute("ALTER SYSTEM " + change, "SELECT pg_reload_conf()");
+    SqlClient.on(node).execute("ALTER SYSTEM " + change, "SELECT pg_reload_conf()");
   }
 
   private static String shown(LabNode node, String setting) throws SQLException {

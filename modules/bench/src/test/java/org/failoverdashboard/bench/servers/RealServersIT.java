@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.failoverdashboard.embedded.BinaryCache;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -75,7 +75,7 @@ class RealServersIT {
 
   private String show(int node, String setting) {
     String url = "jdbc:postgresql://" + servers.address(node) + "/postgres?sslmode=disable";
-    return new Sql(() -> DriverManager.getConnection(url, "postgres", NodeServers.PASSWORD))
+    return new SqlClient(() -> DriverManager.getConnection(url, "postgres", NodeServers.PASSWORD))
         .text("SHOW " + setting);
   }
 }

@@ -15,7 +15,7 @@ import org.failoverdashboard.history.internal.HistoryDatabase.Standby;
 import org.failoverdashboard.history.internal.audit.StoredAudit;
 import org.failoverdashboard.history.internal.charts.ReplicaSource;
 import org.failoverdashboard.history.internal.events.EventAppender;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -173,7 +173,7 @@ class ReplicaIT {
   }
 
   private boolean isStandby() {
-    return Sql.on(source).holds("select pg_is_in_recovery()");
+    return SqlClient.on(source).holds("select pg_is_in_recovery()");
   }
 
   private DomainEvent paused(String reason) {

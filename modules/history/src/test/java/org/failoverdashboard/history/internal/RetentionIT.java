@@ -36,7 +36,7 @@ import org.failoverdashboard.history.internal.past.ReadPermits;
 import org.failoverdashboard.history.internal.past.StoredPast;
 import org.failoverdashboard.history.internal.past.ViewReader;
 import org.failoverdashboard.history.internal.retention.EventRetention;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -476,7 +476,7 @@ class RetentionIT extends StoredHistory {
   }
 
   private String one(String sql) {
-    return Sql.on(control.dataSource()).text(sql);
+    return SqlClient.on(control.dataSource()).text(sql);
   }
 
   private void numbered(String stream, int count, double days) throws SQLException {

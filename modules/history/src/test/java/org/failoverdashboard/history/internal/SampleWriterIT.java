@@ -17,7 +17,7 @@ import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.lab.fixture.ReadyDatabase;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -61,7 +61,7 @@ class SampleWriterIT {
         next.stop();
         nextThread.join();
       }
-      assertThat(Sql.on(control.dataSource()).number("select count(*) from sample"))
+      assertThat(SqlClient.on(control.dataSource()).number("select count(*) from sample"))
           .isEqualTo(8_000);
     }
   }

@@ -30,7 +30,7 @@ import org.failoverdashboard.history.internal.charts.ChartQuery;
 import org.failoverdashboard.history.internal.charts.ChartReader;
 import org.failoverdashboard.history.internal.samples.SampleStore;
 import org.failoverdashboard.history.internal.samples.SampleUpkeep;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -366,7 +366,7 @@ class SamplesIT {
   }
 
   private long count(String table) {
-    return Sql.on(control.dataSource()).number("select count(*) from " + table);
+    return SqlClient.on(control.dataSource()).number("select count(*) from " + table);
   }
 
   private static Incident incident(Instant startedAt) {

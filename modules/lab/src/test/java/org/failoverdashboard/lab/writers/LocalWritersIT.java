@@ -9,7 +9,7 @@ import java.util.List;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -38,7 +38,7 @@ class LocalWritersIT {
       assertThat(cluster.await(() -> !rows(writers, old).isEmpty())).isTrue();
       assertThat(rows(writers, other)).isEmpty();
 
-      Sql.on(other).execute("SELECT pg_promote()");
+      SqlClient.on(other).execute("SELECT pg_promote()");
       assertThat(cluster.await(() -> !rows(writers, other).isEmpty())).isTrue();
       int before = rows(writers, old).size();
       assertThat(cluster.await(() -> rows(writers, old).size() > before)).isTrue();
@@ -78,7 +78,7 @@ class LocalWritersIT {
   }
 
   private static long waiting(LabNode node) {
-    return Sql.on(node)
+    return SqlClient.on(node)
         .number("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
   }
 }

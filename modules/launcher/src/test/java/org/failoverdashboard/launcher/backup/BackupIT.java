@@ -35,7 +35,7 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.Directories;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -201,7 +201,7 @@ class BackupIT {
   void aPauseThatWasToEndByItselfLastsUntilSomebodyResumesTheCluster() throws Exception {
     DataSource source = newDatabase();
     Flyway.configure().dataSource(source).load().migrate();
-    Sql.on(source)
+    SqlClient.on(source)
         .execute(
             """
             insert into cluster (id, name, policy, paused, paused_kind, paused_by, paused_at,
@@ -344,7 +344,7 @@ class BackupIT {
   void aBackupOfTheFirstReleaseThatTookAnyIsRestored() throws Exception {
     DataSource first = newDatabase();
     Flyway.configure().dataSource(first).target("80").load().migrate();
-    Sql.on(first)
+    SqlClient.on(first)
         .execute(
             "insert into cluster (id, name, policy) values (gen_random_uuid(), 'orders', '{}')");
     Path backup = directory.resolve("first.backup");
@@ -389,7 +389,7 @@ class BackupIT {
 
   private DataSource newDatabase() throws SQLException {
     String name = "restored_" + ++databases;
-    Sql.on(control).execute("create database " + name);
+    SqlClient.on(control).execute("create database " + name);
     return source(name);
   }
 
@@ -421,7 +421,7 @@ class BackupIT {
   }
 
   private static List<String> texts(DataSource source, String sql) {
-    return Sql.on(source).texts(sql);
+    return SqlClient.on(source).texts(sql);
   }
 
   private DataSource source(String database) {

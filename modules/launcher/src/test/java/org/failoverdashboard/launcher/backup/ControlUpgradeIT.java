@@ -23,7 +23,7 @@ import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.embedded.ProgramSettings;
 import org.failoverdashboard.lab.fixture.Directories;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.launcher.TestEnvironment;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
@@ -74,7 +74,7 @@ final class ControlUpgradeIT {
     try (PostgresServer server = new PostgresServer(present.installedIn(programs), TIME);
         Archive archive = Archive.open(BACKUP)) {
       server.start();
-      Sql.on(server, "postgres")
+      SqlClient.on(server, "postgres")
           .execute(
               "create role failover login password 'secret'",
               "create database failover owner failover");

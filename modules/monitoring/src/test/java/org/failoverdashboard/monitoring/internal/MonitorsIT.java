@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -86,7 +86,7 @@ class MonitorsIT {
   private static long ownSessions(LabNode node) {
     String own =
         "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
-    return Sql.on(node).number(own);
+    return SqlClient.on(node).number(own);
   }
 
   @RepeatedTest(5)

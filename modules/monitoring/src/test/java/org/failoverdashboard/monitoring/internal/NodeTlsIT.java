@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.lab.LabNode;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -130,7 +130,7 @@ class NodeTlsIT {
   }
 
   private static long sessions(LabNode node, String which) {
-    return Sql.on(node)
+    return SqlClient.on(node)
         .number(
             "select count(*) from pg_stat_ssl join pg_stat_activity using (pid)"
                 + " where application_name = 'failover-dashboard' and "

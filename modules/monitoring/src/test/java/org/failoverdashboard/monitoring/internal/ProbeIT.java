@@ -16,7 +16,7 @@ import java.time.Instant;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
@@ -301,7 +301,7 @@ final class ProbeIT {
             .formatted(
                 sql.replace("current_setting('cluster_name')", "'a copy'"),
                 conninfo.replace("'", "''"));
-    return new Sql(() -> connect(lab, 1)).text(query);
+    return new SqlClient(() -> connect(lab, 1)).text(query);
   }
 
   @Test

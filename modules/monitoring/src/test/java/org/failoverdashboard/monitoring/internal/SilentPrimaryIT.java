@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.AfterAll;
@@ -129,7 +129,7 @@ class SilentPrimaryIT {
   }
 
   private String setting(LabNode node) {
-    return Sql.on(node).text("show wal_receiver_timeout");
+    return SqlClient.on(node).text("show wal_receiver_timeout");
   }
 
   private static void report(String what, Duration duration) {

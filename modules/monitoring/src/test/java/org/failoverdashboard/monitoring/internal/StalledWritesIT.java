@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.WedgedDisk;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.views.NodeState;
@@ -135,7 +135,7 @@ class StalledWritesIT {
     System.out.println("two tries of a write: " + least + " bytes of WAL");
     assertThat(least).isBetween(1L, 800L);
     for (LabNode standby : watched.lab.nodes().subList(1, 3)) {
-      assertThat(Sql.on(standby).number(PROBE.formatted("count(*)"))).isZero();
+      assertThat(SqlClient.on(standby).number(PROBE.formatted("count(*)"))).isZero();
     }
   }
 
@@ -156,6 +156,6 @@ class StalledWritesIT {
   }
 
   private long number(String query) {
-    return Sql.on(watched.primary()).number(query);
+    return SqlClient.on(watched.primary()).number(query);
   }
 }

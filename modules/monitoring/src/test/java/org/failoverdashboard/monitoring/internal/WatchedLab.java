@@ -15,7 +15,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
@@ -150,7 +150,7 @@ final class WatchedLab implements AutoCloseable {
   }
 
   void execute(LabNode node, String... commands) {
-    Sql.on(node).execute(commands);
+    SqlClient.on(node).execute(commands);
   }
 
   /** Ends every open connection of the observer and begins anew, as after its own restart. */

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
@@ -55,12 +55,12 @@ final class WatchingRoleIT {
             LabSpec.synchronous("orders", directory, "eu-west-1", "us-east-1", "us-west-2"), time);
     primary = cluster.nodes().get(0);
     standby = cluster.nodes().get(1);
-    Sql.on(primary).execute("create role stranger login password 's'");
-    Sql.on(primary).execute(Files.readString(SCRIPT));
-    Sql.on(primary).execute("create role watcher login password 'w'");
-    Sql.on(primary).execute("grant failover_watch to watcher");
-    Sql.on(primary).execute("create role actor login password 'a'");
-    Sql.on(primary).execute("grant failover_act to actor");
+    SqlClient.on(primary).execute("create role stranger login password 's'");
+    SqlClient.on(primary).execute(Files.readString(SCRIPT));
+    SqlClient.on(primary).execute("create role watcher login password 'w'");
+    SqlClient.on(primary).execute("grant failover_watch to watcher");
+    SqlClient.on(primary).execute("create role actor login password 'a'");
+    SqlClient.on(primary).execute("grant failover_act to actor");
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!mayAct(standby)) {
       assertThat(time.nanoTime() - limit).isNegative();
@@ -139,9 +139,9 @@ final class WatchingRoleIT {
   /** A wait for standbys that was ended is known by its warning alone. */
   @Test
   void whatItsRoleWasToldHidesNoWarningAndEndsNoWait() throws Exception {
-    Sql.on(primary).execute("alter role actor set client_min_messages = error");
-    Sql.on(primary).execute("alter role actor set statement_timeout = 100");
-    Sql.on(primary).execute("alter role actor set synchronous_commit = off");
+    SqlClient.on(primary).execute("alter role actor set client_min_messages = error");
+    SqlClient.on(primary).execute("alter role actor set statement_timeout = 100");
+    SqlClient.on(primary).execute("alter role actor set synchronous_commit = off");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
@@ -163,15 +163,15 @@ final class WatchingRoleIT {
   /** What it assumed instead would stand for "nothing is lost". */
   @Test
   void whatCommitsWaitForIsTheServersOwnOrUnread() throws Exception {
-    Sql.on(primary).execute("alter system set synchronous_commit = off");
-    Sql.on(primary).execute("select pg_reload_conf()");
-    Sql.on(primary).execute("alter role stranger set default_transaction_read_only = on");
+    SqlClient.on(primary).execute("alter system set synchronous_commit = off");
+    SqlClient.on(primary).execute("select pg_reload_conf()");
+    SqlClient.on(primary).execute("alter role stranger set default_transaction_read_only = on");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("stranger", "s", "postgres"));
 
     assertThat(commitAsSeen(inventory)).isEqualTo("off");
 
-    Sql.on(primary).execute("alter role stranger set synchronous_commit = on");
+    SqlClient.on(primary).execute("alter role stranger set synchronous_commit = on");
     assertThat(commitAsSeen(inventory)).isEqualTo(ServerSettings.UNREAD);
   }
 
@@ -193,9 +193,9 @@ final class WatchingRoleIT {
       "standard_conforming_strings = off"
     };
     for (String each : defaults) {
-      Sql.on(standby).execute("alter system set " + each);
+      SqlClient.on(standby).execute("alter system set " + each);
     }
-    Sql.on(standby).execute("select pg_reload_conf()");
+    SqlClient.on(standby).execute("select pg_reload_conf()");
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!isolationOf(standby).equals("serializable")) {
       assertThat(time.nanoTime() - limit).isNegative();
@@ -221,14 +221,14 @@ final class WatchingRoleIT {
   }
 
   private static String isolationOf(LabNode node) {
-    return new Sql(() -> node.server().connect("postgres", "stranger", "s"))
+    return new SqlClient(() -> node.server().connect("postgres", "stranger", "s"))
         .text("show default_transaction_isolation");
   }
 
   /** An observer whose host loses its power says no farewell. */
   @Test
   void aPlaceForAStandbyIsGivenBackSoonAfterWhoeverTookItVanished() throws Exception {
-    Sql.on(primary).execute("alter role actor replication");
+    SqlClient.on(primary).execute("alter role actor replication");
     LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
@@ -259,6 +259,6 @@ final class WatchingRoleIT {
     String question =
         "select count(*) from pg_auth_members m join pg_roles r on r.oid = m.member"
             + " where r.rolname = 'actor'";
-    return Sql.on(node).number(question) > 0;
+    return SqlClient.on(node).number(question) > 0;
   }
 }

@@ -18,7 +18,7 @@ import org.failoverdashboard.failover.internal.OneCluster;
 import org.failoverdashboard.failover.internal.observers.Lease;
 import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.lab.fixture.PlainSealer;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -110,6 +110,6 @@ abstract class TwoObservers extends OneCluster {
   }
 
   long number(String sql) {
-    return Sql.on(database).number(sql);
+    return SqlClient.on(database).number(sql);
   }
 }

@@ -28,7 +28,7 @@ import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.monitoring.api.observations.Recovery;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
@@ -187,7 +187,7 @@ final class ReadinessQuestionsIT {
   }
 
   private static void insertMany() {
-    Sql.on(primary).execute("insert into busy select generate_series(1, 20000)");
+    SqlClient.on(primary).execute("insert into busy select generate_series(1, 20000)");
   }
 
   @Test
@@ -287,7 +287,7 @@ final class ReadinessQuestionsIT {
 
   /** A slot on a standby begins with the next one. */
   private static void logSnapshot() {
-    Sql.on(primary).execute("select pg_log_standby_snapshot()");
+    SqlClient.on(primary).execute("select pg_log_standby_snapshot()");
   }
 
   @Test

@@ -21,7 +21,7 @@ import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.PostgresSettings;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.lab.fixture.Nodes;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +49,7 @@ class RepmgrIT {
             .with(Map.of("shared_preload_libraries", "repmgr"));
     try (PostgresServer server = new PostgresServer(settings, new SystemTime())) {
       server.start();
-      Sql.on(server, "postgres").execute("create database ops");
+      SqlClient.on(server, "postgres").execute("create database ops");
       Path file = directory.resolve("repmgr.conf");
       Files.writeString(
           file,

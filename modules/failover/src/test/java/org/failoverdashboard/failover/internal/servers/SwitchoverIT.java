@@ -47,7 +47,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.lab.fixture.Nodes;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.lab.writers.Gap;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -277,7 +277,8 @@ class SwitchoverIT {
     List<Long> lost(LabNode node) throws SQLException {
       List<Long> promised = List.copyOf(acknowledged);
       Set<Long> kept =
-          Set.copyOf(Sql.on(node.server(), "app").numbers("select id from ticks where id < 0"));
+          Set.copyOf(
+              SqlClient.on(node.server(), "app").numbers("select id from ticks where id < 0"));
       return promised.stream().filter(row -> !kept.contains(row)).toList();
     }
 

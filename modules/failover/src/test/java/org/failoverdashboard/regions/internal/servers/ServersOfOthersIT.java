@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.LabSpec;
-import org.failoverdashboard.lab.fixture.Sql;
+import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.edits.Discovery.Discovered;
 import org.failoverdashboard.regions.api.edits.DiscoveryForm;
 import org.failoverdashboard.regions.api.edits.InventoryEdit.ReplacePolicy;
@@ -333,7 +333,7 @@ class ServersOfOthersIT {
     control.setUser(primary().server().settings().superuser());
     control.setPassword(primary().server().settings().password());
     Flyway.configure().dataSource(control).load().migrate();
-    Sql.on(control)
+    SqlClient.on(control)
         .execute(
             "insert into cluster (id, name, policy) values ('%s', 'orders', '{}')"
                 .formatted(cluster.id().value()));
