@@ -1,8 +1,9 @@
 // The WebSocket: opens it, opens it again when it ends, and asks for what was missed meanwhile.
 
 import { ask, path } from "./links.js";
-import { PACKED, unpacked } from "./packed.js";
 
+/** The subprotocol that asks for what the server deflated once for all browsers: that comes in binary frames. */
+const PACKED = "failover.packed.v1";
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 8_000;
 /** The server speaks every second: after this long without a word the connection is dead. */
@@ -110,6 +111,9 @@ export class Link {
     socket.close();
   }
 }
+
+/** A promise of the text in an ArrayBuffer of deflated UTF-8 (RFC 1951, no header). */
+export const unpacked = (bytes) => new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"))).text();
 
 /** A refused handshake does not say why: ask. The sign-in page says it, and leads back here. */
 async function leaveIfSignedOut() {

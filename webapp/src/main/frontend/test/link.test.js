@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import test, { beforeEach } from "node:test";
+import { deflateRawSync } from "node:zlib";
 
 /** As much of a browser as a link needs; its time goes on only when told. */
 const browser = { now: 0, sockets: [], every: [], later: [], heard: {} };
@@ -26,7 +27,7 @@ Object.assign(globalThis, {
 });
 performance.now = () => browser.now;
 
-const { Link } = await import("../lib/link.js");
+const { Link, unpacked } = await import("../lib/link.js");
 
 function pass(seconds) {
   for (let second = 0; second < seconds; second++) {
@@ -70,3 +71,15 @@ for (const type of ["online", "visibilitychange"]) {
     assert.equal(open(), 1);
   });
 }
+
+const buffer = (bytes) => bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.byteLength);
+
+test("what was deflated is the same text again", async () => {
+  const text = JSON.stringify({ type: "pulse", name: "Zürich", padding: "x".repeat(100_000) });
+  assert.equal(await unpacked(buffer(deflateRawSync(text))), text);
+});
+
+test("what is cut off is refused, not half read", async () => {
+  const bytes = deflateRawSync("x".repeat(1_000) + "y".repeat(1_000));
+  await assert.rejects(unpacked(buffer(bytes.subarray(0, bytes.length - 4))));
+});

@@ -22,7 +22,6 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
 
 /**
  * Keeps a server from acknowledging anything, and lets it again.
@@ -486,11 +485,7 @@ public final class Fence {
         connection,
         value == null
             ? "alter system reset " + name
-            : "alter system set " + name + " = " + literal(connection, value));
-  }
-
-  private static String literal(Connection connection, String text) throws SQLException {
-    return "'" + connection.unwrap(PGConnection.class).escapeLiteral(text) + "'";
+            : "alter system set " + name + " = '" + NodeSql.escaped(connection, value) + "'");
   }
 
   /**

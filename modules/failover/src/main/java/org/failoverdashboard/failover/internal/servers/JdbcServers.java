@@ -27,8 +27,8 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for: promotes a standby
- * and has it prove that it is the primary, and hands cuts to {@link Receivers}, fences to {@link
- * Fence}.
+ * and has it prove that it is the primary, and hands cuts to {@link Receivers}, what standbys
+ * stream from to {@link Upstreams}, fences to {@link Fence}.
  */
 public final class JdbcServers implements Servers {
   /** Asking more often would take from a small machine what the promotion itself needs. */
@@ -128,6 +128,7 @@ public final class JdbcServers implements Servers {
 
   private final NodeSql sql;
   private final Receivers receivers;
+  private final Upstreams upstreams;
   private final Fence fence;
   private final Senders senders;
   private final Quiescence quiescence;
@@ -167,6 +168,7 @@ public final class JdbcServers implements Servers {
       Time time) {
     this.sql = new NodeSql(connections, gone);
     this.receivers = new Receivers(sql, timelineSeen, time);
+    this.upstreams = new Upstreams(sql, time);
     this.time = time;
     this.fence = new Fence(sql);
     this.senders = senders;
@@ -181,7 +183,7 @@ public final class JdbcServers implements Servers {
 
   @Override
   public Upstream upstream(Node standby) throws ServerException {
-    return receivers.upstream(standby);
+    return upstreams.upstream(standby);
   }
 
   @Override
@@ -298,7 +300,7 @@ public final class JdbcServers implements Servers {
   @Override
   public void follow(Node standby, String upstream, Node primary, int after, Duration patience)
       throws ServerException, InterruptedException {
-    receivers.follow(standby, upstream, primary, after, patience);
+    upstreams.follow(standby, upstream, primary, after, patience);
   }
 
   @Override
@@ -375,6 +377,6 @@ public final class JdbcServers implements Servers {
 
   @Override
   public void restore(Node standby, String upstream) throws ServerException {
-    receivers.restore(standby, upstream);
+    upstreams.restore(standby, upstream);
   }
 }

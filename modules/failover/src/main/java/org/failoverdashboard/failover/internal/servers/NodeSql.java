@@ -14,6 +14,7 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
 
 /** Statements on a node's server, in few round trips, with its errors told as a step tells them. */
 public final class NodeSql {
@@ -83,6 +84,11 @@ public final class NodeSql {
       row.next();
       return String.valueOf(row.getString(1));
     }
+  }
+
+  /** As it has to stand between the quotes of a literal. */
+  static String escaped(Connection connection, String value) throws SQLException {
+    return connection.unwrap(PGConnection.class).escapeLiteral(value);
   }
 
   static Lsn lsn(@Nullable String text) {

@@ -1,100 +1,43 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import static org.failoverdashboard.failover.internal.servers.Fence.RELOAD;
+import static org.failoverdashboard.failover.internal.servers.NodeSql.escaped;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.lsn;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.monitoring.api.observations.Recovery;
-import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.monitoring.api.sql.StandbyTimeline;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.Lsn;
-import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.PGConnection;
 
-/** Cuts the WAL receivers of standbys, and turns them towards another primary. */
+/**
+ * Cuts the WAL receivers of standbys, and reads where they stand then. {@link Upstreams} has them
+ * stream again.
+ */
 final class Receivers {
-  private static final Logger LOG = System.getLogger(Receivers.class.getName());
-
   /** Asking more often would take from a small machine what the promotion itself needs. */
   private static final Duration POLL = Duration.ofMillis(3);
 
-  private static final Duration ASK_AGAIN = Duration.ofMillis(20);
-
   /** A receiver that is only connecting is not in {@code pg_stat_wal_receiver} yet. */
-  private static final String RECEIVES =
+  static final String RECEIVES =
       "exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')";
-
-  /**
-   * {@code pg_stat_wal_receiver} shows one as streaming as soon as it is connected, also if it is
-   * refused then. Only one that was let in waits for WAL, or writes it (walreceiver.c, {@code
-   * WalReceiverMain}; PostgreSQL manual, 27.2.3 "pg_stat_activity"). While it is busy it shows no
-   * wait; then the times of a message tell, which are one and the same before the first.
-   */
-  private static final String LET_IN =
-      """
-      (exists (
-        select from pg_stat_activity
-        where backend_type = 'walreceiver' and wait_event ~* '^wal(receivermain|write|sync|init)')
-      or exists (
-        select from pg_stat_wal_receiver where last_msg_send_time <> last_msg_receipt_time))\
-      """;
-
-  private static final String RELOAD = "select pg_reload_conf()";
-
-  /**
-   * Of all signs of those who manage servers this one is told at once, and there within seconds.
-   */
-  private static final String MANAGER =
-      """
-      coalesce((select 'Patroni' from pg_stat_get_activity(null)
-                where application_name in ('Patroni', 'Patroni heartbeat', 'Patroni restapi')
-                limit 1), '')\
-      """;
-
-  private static final String UNREAD =
-      "select %s from pg_file_settings where %s limit 1"
-          .formatted(SettingsFiles.PLACE, SettingsFiles.UNREAD);
-
-  private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
-
-  /**
-   * The same with what no session sees change, and a server takes milliseconds to tell. The command
-   * line goes before {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
-   */
-  private static final String FIRST_UPSTREAM =
-      """
-      select current_setting('primary_conninfo'), {manager},
-        (select system_identifier::text from pg_control_system())
-      where not exists (
-        select from pg_settings where name = 'primary_conninfo' and source = 'command line')
-      """
-          .replace("{manager}", MANAGER);
 
   /**
    * Its startup process has replayed what is on its disk, and knows that its archive has no more:
@@ -135,48 +78,8 @@ final class Receivers {
       """
           .replace("{may}", Fence.MAY_BE_ENDED);
 
-  /** In the loop of {@link NodeSql#waitUntil}, now and then. */
-  private static final String END_RETRY_WAIT =
-      """
-      if i in (10, 20, 40, 80, 200) then
-            if not %s then
-              perform pg_reload_conf();
-            end if;
-          end if\
-      """
-          .formatted(RECEIVES);
-
-  private static final String STREAMS = "streams";
-
-  /** An old primary that came back a moment ago: it is fenced as soon as nobody waits for it. */
-  private static final String PRIMARY = "primary";
-
-  /** Its replay waits for sessions of clients. */
-  private static final String HELD_UP = "held up";
-
-  /** Another may yet come and confirm a commit that has not waited for so long. */
-  private static final String AWAITED =
-      """
-      select case when exists (
-          select from pg_stat_activity
-          where wait_event = 'SyncRep' and clock_timestamp() - query_start > interval '500 ms')
-        then current_setting('synchronous_standby_names') else '' end
-      """;
-
-  /** As a receiver is called that its upstream does not name (walreceiver.c). */
-  private static final String USUAL_NAME =
-      "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
-
   /** insufficient_privilege. */
   private static final String FORBIDDEN = "42501";
-
-  /**
-   * As a server refuses a slot: to whom has not the right; where all that it has room for are in
-   * use, configuration_limit_exceeded; and where it has room for none,
-   * object_not_in_prerequisite_state (slot.c, {@code ReplicationSlotCreate} and {@code
-   * CheckSlotRequirements}).
-   */
-  private static final Set<String> GIVES_NO_SLOT = Set.of(FORBIDDEN, "53400", "55000");
 
   /**
    * For so many milliseconds its startup process may sleep now, which ends no receiver meanwhile
@@ -191,15 +94,6 @@ final class Receivers {
         else 0 end\
       """;
 
-  /** By whom a slot is in use, as its sender shows it. */
-  private static final String READER =
-      """
-      select coalesce((
-        select format('%%s (process %%s)', application_name, pid)
-        from pg_replication_slots join pg_stat_activity on pid = active_pid
-        where slot_name = '%s'), '')
-      """;
-
   private static final String READING = reading(StandbyTimeline.RECEIVED);
   private static final String READING_WITHOUT_FILES = reading("null");
 
@@ -207,10 +101,6 @@ final class Receivers {
   private final ToIntFunction<Node> timelineSeen;
   private final Time time;
   private final Set<NodeId> seenWritable = ConcurrentHashMap.newKeySet();
-
-  /** The system identifier of the server that a session is on, where a cut can be made. */
-  private final Map<Connection, String> databases =
-      Collections.synchronizedMap(new WeakHashMap<>());
 
   /**
    * @param timelineSeen the highest timeline a node was ever seen on
@@ -250,66 +140,15 @@ final class Receivers {
             Recovery.WAITS_FOR);
   }
 
-  /** Nobody is cut whose upstream could not be turned towards another primary afterwards. */
-  Servers.Upstream upstream(Node standby) throws ServerException {
-    Servers.Upstream upstream = sql.on(standby, this::upstream);
-    read(standby, upstream.connection());
-    return upstream;
-  }
-
-  /**
-   * A standby that takes up no changed setting cannot be cut: it would go back to its primary, and
-   * nobody could promote it.
-   */
-  private static void requireReadable(Connection connection) throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(UNREAD)) {
-      if (row.next()) {
-        throw new SQLException("it takes up no changed setting: see " + row.getString(1));
-      }
-    } catch (SQLException failed) {
-      if (!FORBIDDEN.equals(failed.getSQLState())) {
-        throw failed;
-      }
-    }
-  }
-
-  private Servers.Upstream upstream(Connection connection) throws SQLException {
-    requireReadable(connection);
-    String database = databases.get(connection);
-    if (database != null) {
-      return NodeSql.roundTrip(
-          connection,
-          row -> new Servers.Upstream(row.getString(1), database, row.getString(2)),
-          UPSTREAM);
-    }
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(FIRST_UPSTREAM)) {
-      if (!row.next()) {
-        throw new SQLException(
-            "its primary_conninfo comes from the command that starts it, and cannot be changed");
-      }
-      databases.put(connection, row.getString(3));
-      return new Servers.Upstream(row.getString(1), row.getString(3), row.getString(2));
-    }
-  }
-
-  private static ConnectionString read(Node standby, String upstream) throws ServerException {
-    try {
-      return ConnectionString.parse(upstream);
-    } catch (IllegalArgumentException unreadable) {
-      throw new ServerException(
-          false, "primary_conninfo of " + standby.name() + ": " + unreadable.getMessage());
-    }
-  }
-
   /**
    * One round trip, when the receiver ends as quickly as it does. One that still replays its own
    * WAL is waited for as well, and told as such if it does not come to its end. One that sleeps for
    * longer, or is paused, is not waited for: its receiver goes on until then.
    */
   Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException {
-    Cut cut = sql.on(standby, connection -> read(connection, upstreamIs(connection, ""), RELOAD));
+    Cut cut =
+        sql.on(
+            standby, connection -> read(connection, Upstreams.upstreamIs(connection, ""), RELOAD));
     long deadline = time.nanoTime() + patience.toNanos();
     while (!cut.settled()
         && !cut.paused()
@@ -452,245 +291,5 @@ final class Receivers {
             received == null ? null : lsn(received), replayed, row.getString(8), row.getString(9)),
         Duration.ofMillis(row.getLong(10)),
         row.getString(11) == null ? null : new HostPort(row.getString(11), row.getInt(12)));
-  }
-
-  /**
-   * Sessions that hold its replay up, and so its turn, are ended only where commits of the new
-   * primary wait for it: a report goes on otherwise, and the standby comes later.
-   */
-  void follow(Node standby, String upstream, Node primary, int after, Duration patience)
-      throws ServerException, InterruptedException {
-    String towards = towards(upstream, standby, primary);
-    String slot = sql.on(standby, connection -> setUpstream(connection, towards));
-    if (!slot.isEmpty()) {
-      ensureSlot(standby, slot, primary);
-    }
-    long deadline = time.nanoTime() + patience.toNanos();
-    String helping = END_RETRY_WAIT;
-    while (time.nanoTime() - deadline < 0) {
-      String help = helping;
-      String state = sql.on(standby, connection -> turned(connection, after, help));
-      if (state.equals(STREAMS)) {
-        return;
-      }
-      if (state.equals(PRIMARY)) {
-        throw new ServerException(false, standby.name() + " is not a standby any more");
-      }
-      helping =
-          state.equals(HELD_UP) && isAwaited(standby, upstream, primary)
-              ? END_RETRY_WAIT + ";\n" + JdbcServers.END_CONFLICT
-              : END_RETRY_WAIT;
-      if (!slot.isEmpty() && leaveToAnother(slot, standby, primary)) {
-        slot = "";
-      }
-      time.sleep(ASK_AGAIN);
-    }
-    throw new ServerException(
-        false, standby.name() + " does not stream after " + patience.toMillis() + " ms");
-  }
-
-  /** Whether a commit there waits, and this standby could confirm it. */
-  private boolean isAwaited(Node standby, String upstream, Node primary) {
-    try {
-      SynchronousSetting awaited =
-          SynchronousSetting.of(sql.beside(primary, connection -> text(connection, AWAITED)));
-      if (awaited.needed() == 0) {
-        return false;
-      }
-      Optional<String> name = read(standby, upstream).value("application_name");
-      return awaited.counts(
-          name.isPresent()
-              ? name.get()
-              : sql.on(standby, connection -> text(connection, USUAL_NAME)));
-    } catch (ServerException unknown) {
-      return false;
-    }
-  }
-
-  private static String towards(String upstream, Node standby, Node primary)
-      throws ServerException {
-    if (upstream.isEmpty()) {
-      throw new ServerException(false, standby.name() + " had no primary_conninfo to go by");
-    }
-    return read(standby, upstream).to(primary.replicationAddress()).format();
-  }
-
-  /**
-   * Whoever streams by a slot that does not exist waits for ever, and commits may wait for it.
-   * Where the new primary gives none, the standby streams without.
-   */
-  private void ensureSlot(Node standby, String slot, Node primary) throws ServerException {
-    try {
-      makeSlot(slot, primary);
-    } catch (ServerException failed) {
-      if (!givesNoSlot(failed)) {
-        throw failed;
-      }
-      streamWithoutSlot(
-          standby,
-          slot,
-          failed.reason(),
-          "SELECT pg_create_physical_replication_slot('%s') on %s".formatted(slot, primary.name()));
-    }
-  }
-
-  /** A new primary may have no place left for another session. */
-  private void makeSlot(String slot, Node primary) throws ServerException {
-    try {
-      sql.beside(primary, connection -> Slots.ensure(connection, slot));
-    } catch (ServerException failed) {
-      if (givesNoSlot(failed)) {
-        throw failed;
-      }
-      sql.on(primary, connection -> Slots.ensure(connection, slot));
-    }
-  }
-
-  /**
-   * Two standbys may have streamed by slots of one name, each from a server of its own. Only the
-   * receiver of the second is told that the slot is in use (slot.c, {@code
-   * ReplicationSlotAcquire}), and it is refused for as long as the first one streams.
-   *
-   * @return whether another streams by the slot, and the standby will without one
-   */
-  private boolean leaveToAnother(String slot, Node standby, Node primary) throws ServerException {
-    String reader = reader(slot, primary);
-    if (reader.isEmpty()
-        || sql.on(standby, Receivers::isLetIn)
-        || !reader.equals(reader(slot, primary))) {
-      return false;
-    }
-    streamWithoutSlot(
-        standby,
-        slot,
-        "%s streams from %s by it".formatted(reader, primary.name()),
-        "ALTER SYSTEM SET primary_slot_name to another on " + standby.name());
-    return true;
-  }
-
-  /** Empty also while the primary has no place for another session. */
-  private String reader(String slot, Node primary) {
-    try {
-      return sql.beside(
-          primary, connection -> text(connection, READER.formatted(escaped(connection, slot))));
-    } catch (ServerException unknown) {
-      return "";
-    }
-  }
-
-  private static boolean isLetIn(Connection connection) throws SQLException {
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> row.getBoolean(1),
-        List.of(),
-        NodeSql.waitUntil(LET_IN),
-        "select " + LET_IN);
-  }
-
-  private void streamWithoutSlot(Node standby, String slot, String why, String cure)
-      throws ServerException {
-    try {
-      sql.on(
-          standby,
-          connection -> {
-            NodeSql.execute(connection, "alter system set primary_slot_name = ''");
-            return text(connection, RELOAD);
-          });
-    } catch (ServerException failed) {
-      throw isForbidden(failed)
-          ? new ServerException(
-              false,
-              "it cannot stream by its slot %s (%s): run %s".formatted(slot, why, cure),
-              failed)
-          : failed;
-    }
-    LOG.log(Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, why);
-  }
-
-  private static boolean givesNoSlot(ServerException failed) {
-    return failed.getCause() instanceof SQLException refusal
-        && GIVES_NO_SLOT.contains(String.valueOf(refusal.getSQLState()));
-  }
-
-  private static boolean isForbidden(ServerException failed) {
-    return failed.getCause() instanceof SQLException refusal
-        && FORBIDDEN.equals(refusal.getSQLState());
-  }
-
-  /**
-   * "Streaming" can be said of the old timeline after a fork: the timeline must be a later one.
-   *
-   * <p>A standby whose upstream changed while its receiver was starting waits without one for
-   * {@code wal_retrieve_retry_interval}, and a reload ends that wait. Every process of the server
-   * reads its settings anew for it, so it is not done otherwise.
-   *
-   * @param helping what is done while it is waited for
-   * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or anything else while it is
-   *     under way
-   */
-  private static String turned(Connection connection, int after, String helping)
-      throws SQLException {
-    String streaming =
-        "exists (select from pg_stat_wal_receiver where received_tli > %d) and %s"
-            .formatted(after, LET_IN);
-    return NodeSql.roundTripWaiting(
-        connection,
-        row -> String.valueOf(row.getString(1)),
-        List.of(),
-        NodeSql.waitUntil(streaming, helping),
-        """
-        select case when not pg_is_in_recovery() then '%s'
-          when %s then '%s' when %s ~ '%s' then '%s'
-          when not %s then pg_reload_conf()::text end
-        """
-            .formatted(
-                PRIMARY,
-                streaming,
-                STREAMS,
-                Recovery.STARTUP,
-                Recovery.CONFLICT,
-                HELD_UP,
-                RECEIVES));
-  }
-
-  /**
-   * Where another file says the same it is left to that one: {@code ALTER SYSTEM} goes before it,
-   * and a password that is changed there would have no effect any more (PostgreSQL manual, 19.1.2).
-   */
-  void restore(Node standby, String upstream) throws ServerException {
-    String written =
-        """
-        select coalesce((
-          select setting from pg_file_settings
-          where name = 'primary_conninfo' and sourcefile not like '%/postgresql.auto.conf'
-          order by seqno desc limit 1), '')
-        """;
-    sql.on(
-        standby,
-        connection ->
-            upstream.equals(text(connection, written))
-                ? NodeSql.roundTrip(
-                    connection,
-                    row -> row.getString(1),
-                    "alter system reset primary_conninfo",
-                    RELOAD)
-                : setUpstream(connection, upstream));
-  }
-
-  /** Returns the name of the slot it streams from; empty when none. */
-  private static String setUpstream(Connection connection, String upstream) throws SQLException {
-    return NodeSql.roundTrip(
-        connection,
-        row -> String.valueOf(row.getString(1)),
-        upstreamIs(connection, upstream),
-        "select current_setting('primary_slot_name') from pg_reload_conf()");
-  }
-
-  private static String upstreamIs(Connection connection, String upstream) throws SQLException {
-    return "alter system set primary_conninfo = '" + escaped(connection, upstream) + "'";
-  }
-
-  private static String escaped(Connection connection, String value) throws SQLException {
-    return connection.unwrap(PGConnection.class).escapeLiteral(value);
   }
 }

@@ -95,7 +95,7 @@ final class JdbcServersIT {
 
   @Test
   void aCutStandbyReceivesNothingMoreAndTellsWhereItStands() throws Exception {
-    Servers.Upstream found = receivers.upstream(node(chosen));
+    Servers.Upstream found = servers.upstream(node(chosen));
     String upstream = found.connection();
     assertThat(upstream).contains("application_name=" + chosen.name());
     assertThat(found.database())
@@ -107,21 +107,21 @@ final class JdbcServersIT {
     String held = "greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())::text";
     assertThat(reading.position()).isEqualTo(Lsn.parse(ask(chosen, "select " + held)));
     assertThat(reading.timeline()).isEqualTo(1);
-    assertThat(receivers.upstream(node(chosen)).connection()).isEmpty();
+    assertThat(servers.upstream(node(chosen)).connection()).isEmpty();
     assertThat(ask(chosen, "select count(*) from pg_stat_wal_receiver")).isEqualTo("0");
 
-    receivers.restore(node(chosen), upstream);
+    servers.restore(node(chosen), upstream);
     assertThat(cluster.awaitStreaming(old)).isTrue();
   }
 
   /** As Patroni signs in, a moment after it was started; asked over a session from before. */
   @Test
   void whoElseFailsAStandbyOverIsToldWithWhatItStreamsFrom() throws Exception {
-    assertThat(receivers.upstream(node(chosen)).manager()).isEmpty();
+    assertThat(servers.upstream(node(chosen)).manager()).isEmpty();
 
     try (Connection patroni = chosen.server().connect("postgres")) {
       patroni.setClientInfo("ApplicationName", "Patroni heartbeat");
-      assertThat(receivers.upstream(node(chosen)).manager()).isEqualTo("Patroni");
+      assertThat(servers.upstream(node(chosen)).manager()).isEqualTo("Patroni");
     }
   }
 
@@ -139,7 +139,7 @@ final class JdbcServersIT {
 
     receivers.cut(node(chosen), PATIENCE);
     assertThat(Files.readString(written)).isNotEqualTo(before);
-    receivers.restore(node(chosen), upstream);
+    servers.restore(node(chosen), upstream);
 
     assertThat(Files.readString(written)).isEqualTo(before);
     assertThat(cluster.awaitStreaming(old)).isTrue();
@@ -183,7 +183,7 @@ final class JdbcServersIT {
     chosen.server().stop(StopMode.FAST);
     chosen.server().start("-c", "primary_conninfo=" + upstream);
 
-    assertThatThrownBy(() -> receivers.upstream(node(chosen)))
+    assertThatThrownBy(() -> servers.upstream(node(chosen)))
         .hasMessageContaining("comes from the command that starts it")
         .hasMessageNotContaining(upstream);
   }
@@ -194,7 +194,7 @@ final class JdbcServersIT {
     execute(chosen, "alter system set primary_conninfo = 'host'", "select pg_reload_conf()");
     awaitSetting(chosen, "primary_conninfo", "host");
 
-    assertThatThrownBy(() -> receivers.upstream(node(chosen)))
+    assertThatThrownBy(() -> servers.upstream(node(chosen)))
         .isInstanceOf(ServerException.class)
         .hasMessageContaining("cannot be read");
   }
@@ -211,10 +211,10 @@ final class JdbcServersIT {
   /** An old primary that came back meanwhile is fenced once nothing else is under way. */
   @Test
   void whoIsNoStandbyAnyMoreIsNotWaitedFor() throws Exception {
-    String upstream = receivers.upstream(node(other)).connection();
+    String upstream = servers.upstream(node(other)).connection();
 
     assertThatThrownBy(
-            () -> receivers.follow(node(old), upstream, node(chosen), 1, Duration.ofMinutes(20)))
+            () -> servers.follow(node(old), upstream, node(chosen), 1, Duration.ofMinutes(20)))
         .hasMessage(old.name() + " is not a standby any more");
   }
 
@@ -406,7 +406,7 @@ final class JdbcServersIT {
     awaitSetting(other, "max_standby_streaming_delay", "-1");
     execute(old, "create table seen as select 1 as i");
     awaitAnswer(other, "select count(*) from pg_class where relname = 'seen'", "1");
-    String upstream = receivers.upstream(node(other)).connection();
+    String upstream = servers.upstream(node(other)).connection();
     try (Connection report = other.server().connect("postgres");
         ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
       report.setAutoCommit(false);
@@ -431,7 +431,7 @@ final class JdbcServersIT {
   }
 
   private void follow(String upstream, Duration patience) throws Exception {
-    receivers.follow(node(other), upstream, node(chosen), 1, patience);
+    servers.follow(node(other), upstream, node(chosen), 1, patience);
   }
 
   @Test
@@ -474,12 +474,12 @@ final class JdbcServersIT {
   }
 
   private Promoted replaceThePrimary() throws Exception {
-    String upstream = receivers.upstream(node(other)).connection();
+    String upstream = servers.upstream(node(other)).connection();
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
     receivers.cut(node(other), PATIENCE);
     Promoted promoted = servers.promote(node(chosen), PATIENCE);
-    receivers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
+    servers.follow(node(other), upstream, node(chosen), 1, PATIENCE);
     return promoted;
   }
 

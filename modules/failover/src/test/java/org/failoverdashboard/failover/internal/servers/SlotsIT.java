@@ -104,7 +104,7 @@ final class SlotsIT {
     assertThat(slotsOf(chosen)).containsExactlyInAnyOrder(slot(old), slot(behind));
     JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
     Receivers receivers = servers.receivers();
-    String upstream = receivers.upstream(node(behind)).connection();
+    String upstream = servers.upstream(node(behind)).connection();
     receivers.cut(node(behind), PATIENCE);
     recycleWal();
     tend(old);
@@ -112,7 +112,7 @@ final class SlotsIT {
     receivers.cut(node(chosen), PATIENCE);
 
     servers.promote(node(chosen), PATIENCE);
-    receivers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
+    servers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
 
     assertThat(behind.streamsFrom(chosen)).isTrue();
     assertThat(
@@ -129,7 +129,7 @@ final class SlotsIT {
     execute(chosen, "select pg_reload_conf()");
     JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
     Receivers receivers = servers.receivers();
-    String upstream = receivers.upstream(node(behind)).connection();
+    String upstream = servers.upstream(node(behind)).connection();
     old.server().killHost();
     receivers.cut(node(behind), PATIENCE);
     receivers.cut(node(chosen), PATIENCE);
@@ -140,7 +140,7 @@ final class SlotsIT {
       awaitAnswer(
           chosen, "select count(*) from pg_stat_activity where wait_event = 'SyncRep'", "1");
 
-      receivers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
+      servers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
 
       assertThat(proof.get()).isEqualTo(Servers.Proof.ACKNOWLEDGED);
     }
@@ -197,9 +197,9 @@ final class SlotsIT {
   }
 
   private void turnBehindTo(LabNode upstream) throws Exception {
-    Receivers receivers = new Receivers(sql, node -> 1, time);
-    receivers.follow(
-        node(behind), receivers.upstream(node(behind)).connection(), node(upstream), 0, PATIENCE);
+    Upstreams upstreams = new Upstreams(sql, time);
+    upstreams.follow(
+        node(behind), upstreams.upstream(node(behind)).connection(), node(upstream), 0, PATIENCE);
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
   }
 
@@ -218,16 +218,16 @@ final class SlotsIT {
 
   @Test
   void aStandbyStreamsWithoutItsSlotWhereTheNewPrimaryHasNoRoomForIt() throws Exception {
-    Receivers receivers = new Receivers(sql, node -> 1, time);
-    String upstream = receivers.upstream(node(behind)).connection();
-    receivers.cut(node(behind), PATIENCE);
+    Upstreams upstreams = new Upstreams(sql, time);
+    String upstream = upstreams.upstream(node(behind)).connection();
+    new Receivers(sql, node -> 1, time).cut(node(behind), PATIENCE);
     execute(chosen, "select pg_promote()");
     execute(
         chosen,
         "select pg_create_physical_replication_slot('full_' || i)"
             + " from generate_series(1, current_setting('max_replication_slots')::int) i");
 
-    receivers.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
+    upstreams.follow(node(behind), upstream, node(chosen), 1, PATIENCE);
 
     // One that streams already begins anew where the slot's name changes only then.
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(chosen));
@@ -239,17 +239,17 @@ final class SlotsIT {
   void ofTwoStandbysWithOneSlotTheSecondStreamsWithoutIt() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
-    Receivers receivers = new Receivers(sql, node -> 1, time);
-    String upstream = receivers.upstream(node(behind)).connection();
-    receivers.cut(node(behind), PATIENCE);
+    Upstreams upstreams = new Upstreams(sql, time);
+    String upstream = upstreams.upstream(node(behind)).connection();
+    new Receivers(sql, node -> 1, time).cut(node(behind), PATIENCE);
     execute(behind, "alter system set primary_slot_name = '" + slot(chosen) + "'");
     execute(behind, "select pg_reload_conf()");
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     StreamHandler log = new StreamHandler(said, new SimpleFormatter());
-    Logger logger = Logger.getLogger(Receivers.class.getName());
+    Logger logger = Logger.getLogger(Upstreams.class.getName());
     logger.addHandler(log);
 
-    receivers.follow(node(behind), upstream, node(old), 0, PATIENCE);
+    upstreams.follow(node(behind), upstream, node(old), 0, PATIENCE);
 
     logger.removeHandler(log);
     log.flush();
