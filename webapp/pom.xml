@@ -308,7 +308,7 @@
                 <resource>
                   <directory>${project.basedir}/../liberty-config</directory>
                   <includes>
-                    <include>jvm.options</include>
+                    <include>*.options</include>
                   </includes>
                 </resource>
               </resources>

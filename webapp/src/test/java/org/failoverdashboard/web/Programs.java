@@ -3,9 +3,11 @@ package org.failoverdashboard.web;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
@@ -36,14 +38,21 @@ public final class Programs {
       Path directory, Map<String, String> environment, boolean keepData) {
     PortAllocator ports = PortAllocator.shared();
     return new ProgramSettings(
-        REPOSITORY, directory, ports.next(), ports.next(), environment, keepData, true);
+        REPOSITORY, directory, ports.next(), ports.next(), small(environment), keepData);
   }
 
   /** With a lab, on ports that nobody has. */
   public static LabProgram.Options inLab(Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
     return new LabProgram.Options(
-        REPOSITORY, directory, ports.next(), ports.next(), environment, true);
+        REPOSITORY, directory, ports.next(), ports.next(), small(environment));
+  }
+
+  /** Also with a control database that the test brings: it starts sooner. */
+  private static Map<String, String> small(Map<String, String> environment) {
+    Map<String, String> tuned = new HashMap<>(environment);
+    tuned.putIfAbsent(LibertyServer.TUNING, "small");
+    return tuned;
   }
 
   public static InventoryForm withoutCoolDown(InventoryForm inventory) {

@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * own script: a shell in between would be killed with its parent and leave the server behind.
  */
 public final class LibertyServer implements AutoCloseable {
+  /** For which fleet the JVM is tuned, {@code small} or {@code large}. */
+  public static final String TUNING = "FAILOVER_TUNING";
+
+  /** Left by the application's {@code FleetSize} while it watches few servers. */
+  private static final String COUNTED = "small-fleet";
+
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   /** A switchover that is under way is ended first, which may take half of it. */
@@ -362,6 +368,9 @@ public final class LibertyServer implements AutoCloseable {
     command.add("-Djdk.attach.allowAttachSelf=true");
     command.add("@" + home.resolve("lib/platform/java/java24.options"));
     command.add("@" + settings.serverDirectory().resolve("jvm.options"));
+    if (isFleetSmall()) {
+      command.add("@" + settings.serverDirectory().resolve("small-fleet.options"));
+    }
     String heap = settings.environment().getOrDefault("FAILOVER_HEAP_MEGABYTES", "").strip();
     if (!heap.isEmpty()) {
       command.add("-Xmx" + heap + "m");
@@ -371,6 +380,14 @@ public final class LibertyServer implements AutoCloseable {
         List.of(
             "-jar", home.resolve("bin/tools/ws-server.jar").toString(), LibertySettings.SERVER));
     return command;
+  }
+
+  /** A fleet that nobody has counted may be a large one. */
+  private boolean isFleetSmall() {
+    String tuning = settings.environment().getOrDefault(TUNING, "").strip();
+    return tuning.isEmpty()
+        ? Files.exists(settings.outputDirectory().resolve(LibertySettings.SERVER).resolve(COUNTED))
+        : tuning.equalsIgnoreCase("small");
   }
 
   private Map<String, String> environment() {

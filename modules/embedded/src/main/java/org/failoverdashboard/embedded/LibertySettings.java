@@ -62,18 +62,6 @@ public record LibertySettings(
         home, userDirectory, outputDirectory, httpPort, httpsPort, values, jvmOptions);
   }
 
-  /** A copy tuned to start quickly instead of running fast. */
-  public LibertySettings quickStart() {
-    return new LibertySettings(
-        home,
-        userDirectory,
-        outputDirectory,
-        httpPort,
-        httpsPort,
-        environment,
-        List.of("-XX:TieredStopAtLevel=1"));
-  }
-
   /** Without the environment, which holds passwords. */
   @Override
   public String toString() {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.embedded;
 
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,7 +45,7 @@ public final class Program implements AutoCloseable {
                 settings.httpPort(),
                 settings.httpsPort())
             .with(environment());
-    this.liberty = new LibertyServer(settings.quickStart() ? server.quickStart() : server, time);
+    this.liberty = new LibertyServer(server, time);
   }
 
   /**
@@ -195,6 +196,10 @@ public final class Program implements AutoCloseable {
       environment.put("FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlRoles.DAILY));
       environment.put("FAILOVER_DB_OWNER_USER", ControlRoles.OWNER);
       environment.put("FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlRoles.OWNER));
+    }
+    if (database != null && Files.notExists(database.dataDirectory().resolve("PG_VERSION"))) {
+      // A new control database names no server yet.
+      environment.put(LibertyServer.TUNING, "small");
     }
     if (redis != null) {
       environment.put("FAILOVER_REDIS_URL", redis.url());

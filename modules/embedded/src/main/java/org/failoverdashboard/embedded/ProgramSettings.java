@@ -15,7 +15,6 @@ import java.util.Optional;
  *     FAILOVER_DB_HOST} or {@code FAILOVER_REDIS_URL}, those servers are used instead of embedded
  *     ones
  * @param keepData true to keep what Redis holds over a restart
- * @param quickStart true to start sooner and run slower: for tests
  */
 public record ProgramSettings(
     Path repository,
@@ -23,8 +22,7 @@ public record ProgramSettings(
     int httpPort,
     int httpsPort,
     Map<String, String> environment,
-    boolean keepData,
-    boolean quickStart) {
+    boolean keepData) {
   public ProgramSettings {
     repository = repository.toAbsolutePath();
     directory = directory.toAbsolutePath();
@@ -33,10 +31,10 @@ public record ProgramSettings(
 
   /** On ports that nobody has, and with no data kept from before. */
   public static ProgramSettings onFreePorts(
-      Path repository, Path directory, Map<String, String> environment, boolean quickStart) {
+      Path repository, Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();
     return new ProgramSettings(
-        repository, directory, ports.next(), ports.next(), environment, false, quickStart);
+        repository, directory, ports.next(), ports.next(), environment, false);
   }
 
   boolean hasOwnDatabase() {

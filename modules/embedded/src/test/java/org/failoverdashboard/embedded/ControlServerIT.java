@@ -119,6 +119,6 @@ class ControlServerIT {
   }
 
   private ProgramSettings settings(Map<String, String> environment) {
-    return new ProgramSettings(directory, directory, 9080, 9443, environment, true, false);
+    return new ProgramSettings(directory, directory, 9080, 9443, environment, true);
   }
 }

@@ -18,7 +18,7 @@ class EarlierControlTest {
 
   @BeforeEach
   void upgraded() throws IOException {
-    settings = new ProgramSettings(directory, directory, 9080, 9443, Map.of(), true, true);
+    settings = new ProgramSettings(directory, directory, 9080, 9443, Map.of(), true);
     copy = Files.createDirectory(directory.resolve("control.17"));
     Files.createFile(copy.resolve("upgrade.backup"));
     Files.createDirectory(directory.resolve("control"));

@@ -63,7 +63,7 @@ final class ProgramTest {
             asked.close();
           });
       System.out.println(told.get("SAYS"));
-      Files.writeString(Path.of("told"), System.getenv().toString());
+      Files.writeString(Path.of("told"), told + " tuned " + System.getProperty("tuned", "large"));
       server.start();
     }
   }
@@ -100,6 +100,7 @@ final class ProgramTest {
     Files.writeString(server.resolve("liberty-config/admin-center.xml"), "<server/>");
     Files.writeString(server.resolve("liberty-config/own-settings.xml"), "<server/>");
     Files.createFile(server.resolve("jvm.options"));
+    Files.writeString(server.resolve("small-fleet.options"), "-Dtuned=small");
     war = Files.createDirectories(server.resolve("apps")).resolve("failover.war");
     Files.writeString(war, "this build");
 
@@ -128,7 +129,7 @@ final class ProgramTest {
 
   private Program start(int port, int tlsPort) {
     return Program.start(
-        new ProgramSettings(home, home.resolve("data"), port, tlsPort, variables, true, true),
+        new ProgramSettings(home, home.resolve("data"), port, tlsPort, variables, true),
         new Leaping());
   }
 
@@ -142,6 +143,21 @@ final class ProgramTest {
   void observersOfOneControlDatabaseHaveTheirHostsNames() throws IOException {
     try (Program program = start()) {
       assertThat(told(program)).contains("FAILOVER_OBSERVER=" + Platform.hostName());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false, large", "'', true, small", "large, true, large", "Small, false, small"})
+  void isTunedAsItIsToldOrElseByTheLastCount(String tuning, boolean few, String tuned)
+      throws IOException {
+    variables.put("FAILOVER_TUNING", tuning);
+    if (few) {
+      Files.createFile(
+          Files.createDirectories(home.resolve("data/liberty/failover")).resolve("small-fleet"));
+    }
+
+    try (Program program = start()) {
+      assertThat(told(program)).endsWith("tuned " + tuned);
     }
   }
 
@@ -226,7 +242,7 @@ final class ProgramTest {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "No directory without any room is known there")
   void aFullDiskIsToldBeforeAnythingIsWritten() {
     ProgramSettings full =
-        new ProgramSettings(home, Path.of("/proc/failover"), 9080, 9443, variables, true, true);
+        new ProgramSettings(home, Path.of("/proc/failover"), 9080, 9443, variables, true);
 
     assertThatThrownBy(() -> Program.start(full, new Leaping()).kill())
         .isInstanceOf(EmbeddedServerException.class)

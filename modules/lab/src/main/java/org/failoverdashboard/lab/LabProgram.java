@@ -39,15 +39,13 @@ public final class LabProgram implements AutoCloseable {
    * @param repository whose build is run
    * @param directory for everything, empty at the start
    * @param environment of the program
-   * @param quickStart true to start sooner and run slower: for tests
    */
   public record Options(
       Path repository,
       Path directory,
       int httpPort,
       int httpsPort,
-      Map<String, String> environment,
-      boolean quickStart) {
+      Map<String, String> environment) {
     public Options {
       environment = Map.copyOf(environment);
     }
@@ -55,7 +53,7 @@ public final class LabProgram implements AutoCloseable {
     /** The program as people run it, on ports that nobody has: for benchmarks. */
     public static Options onFreePorts(Path repository, Path directory) {
       PortAllocator ports = PortAllocator.shared();
-      return new Options(repository, directory, ports.next(), ports.next(), Map.of(), false);
+      return new Options(repository, directory, ports.next(), ports.next(), Map.of());
     }
   }
 
@@ -75,8 +73,7 @@ public final class LabProgram implements AutoCloseable {
                 options.httpPort(),
                 options.httpsPort(),
                 environment,
-                false,
-                options.quickStart()),
+                false),
             time);
     this.client = ProgramClient.of(program);
   }

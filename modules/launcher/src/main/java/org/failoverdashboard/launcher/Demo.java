@@ -38,8 +38,7 @@ final class Demo {
                 directory,
                 environment.httpPort(),
                 environment.httpsPort(),
-                told(environment),
-                false),
+                told(environment)),
             environment.time());
     Ending.closes("end-demo", demo::close);
     bringUp(demo, directory, environment.console());

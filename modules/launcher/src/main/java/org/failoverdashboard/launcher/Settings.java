@@ -137,6 +137,7 @@ final class Settings {
     are(SWITCH, "SIGN_IN_PASSWORDS");
     are(TLS, "DB_TLS NODES_TLS");
     are(HEAP, "HEAP_MEGABYTES");
+    are(oneOf("small", "large"), "TUNING");
     are(oneOf("simple", "json"), "LOG_FORMAT");
     are(oneOf("INFO", "AUDIT", "WARNING", "ERROR", "OFF"), "LOG_LEVEL");
   }

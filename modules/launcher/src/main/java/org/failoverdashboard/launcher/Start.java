@@ -184,7 +184,6 @@ public final class Start {
         environment.httpPort(),
         environment.httpsPort(),
         environment.ofProgram(),
-        true,
-        false);
+        true);
   }
 }

@@ -171,6 +171,7 @@ final class SettingsTest {
     "FAILOVER_SIGN_IN_PASSWORDS, never, 'true, false'",
     "FAILOVER_LOG_LEVEL, DETAIL, AUDIT",
     "FAILOVER_HEAP_MEGABYTES, 64, from 256",
+    "FAILOVER_TUNING, fast, 'small, large'",
     "FAILOVER_NODES_CA_FILE, /nowhere.pem, a file that",
     "FAILOVER_SECRET_KEY, c2hvcnQ=, openssl rand -base64 32",
   })

@@ -72,8 +72,7 @@ final class Company implements AutoCloseable {
             http,
             PortAllocator.shared().next(),
             environment,
-            false,
-            true),
+            false),
         time);
   }
 

@@ -92,8 +92,7 @@ final class ConsoleIT {
                 PASSWORD,
                 "FAILOVER_CONF",
                 Objects.requireNonNull(own.getParent()).toString()),
-            false,
-            true),
+            false),
         system.time());
   }
 

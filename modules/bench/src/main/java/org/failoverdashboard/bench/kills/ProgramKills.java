@@ -54,8 +54,7 @@ public final class ProgramKills {
             environment.repository(),
             directory,
             // What people are answered here comes from one person.
-            Map.of("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0"),
-            true);
+            Map.of("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0"));
     this.environment = environment;
     this.seed = seed;
     this.random = new SplittableRandom(seed);

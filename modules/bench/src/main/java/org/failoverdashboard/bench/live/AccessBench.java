@@ -91,7 +91,7 @@ public final class AccessBench {
 
   private Program start(Path directory) {
     return Program.start(
-        ProgramSettings.onFreePorts(environment.repository(), directory, Map.of(), false),
+        ProgramSettings.onFreePorts(environment.repository(), directory, Map.of()),
         environment.time());
   }
 }

@@ -13,6 +13,7 @@ import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.bench.servers.ServerKind;
 import org.failoverdashboard.bench.servers.StateChanges;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSecrets;
@@ -109,10 +110,12 @@ final class ProgramUnderLoad implements AutoCloseable {
     // What is asked here by one person would be too much for one.
     unlimited.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
     unlimited.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
+    // As at every start after the first with so many servers.
+    unlimited.putIfAbsent(LibertyServer.TUNING, "large");
     Program program =
         Program.start(
             ProgramSettings.onFreePorts(
-                environment.repository(), directory.resolve(name), unlimited, false),
+                environment.repository(), directory.resolve(name), unlimited),
             environment.time());
     programs.add(program);
     return program;

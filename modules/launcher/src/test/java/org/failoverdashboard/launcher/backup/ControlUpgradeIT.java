@@ -65,7 +65,7 @@ final class ControlUpgradeIT {
     control = directory.resolve("control");
     copy = directory.resolve("control.17");
     next = directory.resolve("control.next");
-    settings = new ProgramSettings(REPOSITORY, directory, 9080, 9443, Map.of(), true, true);
+    settings = new ProgramSettings(REPOSITORY, directory, 9080, 9443, Map.of(), true);
     String password = ProgramSecrets.in(directory).controlPassword();
     present = PostgresSettings.of("control", control, PortAllocator.shared().next(), password);
 

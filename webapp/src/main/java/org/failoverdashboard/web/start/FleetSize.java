@@ -1,0 +1,69 @@
+package org.failoverdashboard.web.start;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.failoverdashboard.regions.api.inventory.Inventory;
+import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the next start whether few servers are watched, by a file that {@code LibertyServer} looks
+ * for: a JVM's compilers are chosen before anything in it can count.
+ */
+@ApplicationScoped
+class FleetSize {
+  private static final Logger LOG = System.getLogger(FleetSize.class.getName());
+
+  /** Without the second compiler so many take about half a core (docs/performance.md). */
+  static final int MOST_SMALL = 50;
+
+  private final Path file;
+  private final boolean tunedSmall;
+
+  /** As the file was last told; null before. Every failover changes the inventory, too. */
+  private @Nullable Boolean small;
+
+  /** Liberty names its directory, and {@code small-fleet.options} says that it was read. */
+  FleetSize() {
+    this(System.getProperty("server.output.dir"), Boolean.getBoolean("failover.tuned.small"));
+  }
+
+  FleetSize(String directory, boolean tunedSmall) {
+    this.file = Path.of(directory, "small-fleet");
+    this.tunedSmall = tunedSmall;
+  }
+
+  void changed(@Observes InventoryChanged changed, Inventory inventory) {
+    counted(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
+  }
+
+  synchronized void counted(int servers) {
+    boolean few = servers <= MOST_SMALL;
+    if (small != null && small == few) {
+      return;
+    }
+    small = few;
+    if (tunedSmall && !few) {
+      LOG.log(
+          Level.WARNING,
+          "{0} servers are watched, and this run is tuned for up to {1}. It needs less processor"
+              + " time after a restart, unless FAILOVER_TUNING is small.",
+          servers,
+          MOST_SMALL);
+    }
+    try {
+      if (few) {
+        Files.writeString(file, "");
+      } else {
+        Files.deleteIfExists(file);
+      }
+    } catch (IOException failed) {
+      LOG.log(Level.WARNING, "The next start may be tuned for another number of servers", failed);
+    }
+  }
+}
