@@ -17,6 +17,8 @@ release_version() {
 make_java() {
   "$JAVA_HOME/bin/jlink" --add-modules "$JAVA_MODULES" --strip-java-debug-attributes --no-man-pages --no-header-files \
     --generate-cds-archive --output "$1"
+  # jlink's archives of classes are not for the compact headers of small-fleet.options (JEP 519).
+  "$1/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null
   # A Debian JDK only links to them.
   cp -L "$JAVA_HOME/lib/security/cacerts" "$1/lib/security/cacerts"
 }

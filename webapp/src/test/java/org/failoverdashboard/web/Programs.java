@@ -48,10 +48,12 @@ public final class Programs {
         REPOSITORY, directory, ports.next(), ports.next(), small(environment));
   }
 
-  /** Also with a control database that the test brings: it starts sooner. */
+  /** A control database that the test brings counts as large, with which a start takes longer. */
   private static Map<String, String> small(Map<String, String> environment) {
     Map<String, String> tuned = new HashMap<>(environment);
-    tuned.putIfAbsent(LibertyServer.TUNING, "small");
+    if (environment.containsKey("FAILOVER_DB_HOST")) {
+      tuned.putIfAbsent(LibertyServer.TUNING, "small");
+    }
     return tuned;
   }
 

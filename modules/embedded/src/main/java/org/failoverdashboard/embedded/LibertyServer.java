@@ -35,9 +35,6 @@ public final class LibertyServer implements AutoCloseable {
   /** For which fleet the JVM is tuned, {@code small} or {@code large}. */
   public static final String TUNING = "FAILOVER_TUNING";
 
-  /** Left by the application's {@code FleetSize} while it watches few servers. */
-  private static final String COUNTED = "small-fleet";
-
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
   /** A switchover that is under way is ended first, which may take half of it. */
@@ -385,9 +382,23 @@ public final class LibertyServer implements AutoCloseable {
   /** A fleet that nobody has counted may be a large one. */
   private boolean isFleetSmall() {
     String tuning = settings.environment().getOrDefault(TUNING, "").strip();
-    return tuning.isEmpty()
-        ? Files.exists(settings.outputDirectory().resolve(LibertySettings.SERVER).resolve(COUNTED))
-        : tuning.equalsIgnoreCase("small");
+    return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
+  }
+
+  /** The file that the application's {@code FleetSize} keeps while it watches few servers. */
+  public Path smallFleet() {
+    return settings.outputDirectory().resolve(LibertySettings.SERVER).resolve("small-fleet");
+  }
+
+  /** Before a start with a control database that is new. */
+  void expectNoServers() {
+    try {
+      Files.createDirectories(settings.outputDirectory().resolve(LibertySettings.SERVER));
+      Files.writeString(smallFleet(), "");
+    } catch (IOException e) {
+      throw new EmbeddedServerException(
+          Reason.NOT_STARTED, "Cannot start Liberty: " + e.getMessage(), e);
+    }
   }
 
   private Map<String, String> environment() {

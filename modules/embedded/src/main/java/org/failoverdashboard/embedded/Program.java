@@ -81,6 +81,9 @@ public final class Program implements AutoCloseable {
     ProgramSecrets secrets = ProgramSecrets.toStartWith(settings.directory(), time.now());
     Program program = new Program(settings, secrets, time);
     try {
+      if (program.beginsEmpty()) {
+        program.liberty.expectNoServers();
+      }
       program.liberty.start();
       program.startServers();
       return program;
@@ -166,6 +169,10 @@ public final class Program implements AutoCloseable {
     }
   }
 
+  private boolean beginsEmpty() {
+    return database != null && Files.notExists(database.dataDirectory().resolve("PG_VERSION"));
+  }
+
   private void startServers() {
     if (redis != null) {
       redis.start();
@@ -196,10 +203,6 @@ public final class Program implements AutoCloseable {
       environment.put("FAILOVER_DB_PASSWORD", secrets.passwordOf(ControlRoles.DAILY));
       environment.put("FAILOVER_DB_OWNER_USER", ControlRoles.OWNER);
       environment.put("FAILOVER_DB_OWNER_PASSWORD", secrets.passwordOf(ControlRoles.OWNER));
-    }
-    if (database != null && Files.notExists(database.dataDirectory().resolve("PG_VERSION"))) {
-      // A new control database names no server yet.
-      environment.put(LibertyServer.TUNING, "small");
     }
     if (redis != null) {
       environment.put("FAILOVER_REDIS_URL", redis.url());

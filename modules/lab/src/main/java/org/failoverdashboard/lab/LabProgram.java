@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.embedded.ProgramSettings;
@@ -50,10 +51,17 @@ public final class LabProgram implements AutoCloseable {
       environment = Map.copyOf(environment);
     }
 
-    /** The program as people run it, on ports that nobody has: for benchmarks. */
-    public static Options onFreePorts(Path repository, Path directory) {
+    /**
+     * The program as people run it, on ports that nobody has: for benchmarks.
+     *
+     * @param variables of which {@code FAILOVER_TUNING} alone counts
+     */
+    public static Options onFreePorts(
+        Path repository, Path directory, Map<String, String> variables) {
+      Map<String, String> tuning =
+          Map.of(LibertyServer.TUNING, variables.getOrDefault(LibertyServer.TUNING, ""));
       PortAllocator ports = PortAllocator.shared();
-      return new Options(repository, directory, ports.next(), ports.next(), Map.of());
+      return new Options(repository, directory, ports.next(), ports.next(), tuning);
     }
   }
 

@@ -38,11 +38,11 @@ class FleetSize {
     this.tunedSmall = tunedSmall;
   }
 
-  void changed(@Observes InventoryChanged changed, Inventory inventory) {
+  synchronized void changed(@Observes InventoryChanged changed, Inventory inventory) {
     counted(inventory.clusters().stream().mapToInt(cluster -> cluster.nodes().size()).sum());
   }
 
-  synchronized void counted(int servers) {
+  void counted(int servers) {
     boolean few = servers <= MOST_SMALL;
     if (small != null && small == few) {
       return;
@@ -58,7 +58,7 @@ class FleetSize {
     }
     try {
       if (few) {
-        Files.writeString(file, "");
+        Files.writeString(file, "At most " + MOST_SMALL + " servers are watched.\n");
       } else {
         Files.deleteIfExists(file);
       }

@@ -3,11 +3,14 @@ package org.failoverdashboard.web.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.embedded.LibertyServer;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.writers.LabWriter;
@@ -39,6 +42,15 @@ final class FailoverIT {
       assertThat(phases(incident)).contains("PUBLISHED", "STREAMING_AGAIN");
       assertThat(incident.path("rto_ms").isNumber()).isTrue();
     }
+  }
+
+  @Test
+  void withFewServersTheJvmIsTunedForFailoversAndTheNextStartToldSo() throws IOException {
+    LibertyServer liberty = system.program().program().liberty();
+
+    assertThat(ProcessHandle.of(liberty.pid()).orElseThrow().info().commandLine().orElseThrow())
+        .contains("small-fleet.options");
+    assertThat(Files.readString(liberty.smallFleet())).contains("servers are watched");
   }
 
   @Test

@@ -51,7 +51,8 @@ public final class FailoverBench {
     Path directory = StateDirectory.of(environment.repository(), "bench");
     StateDirectory.takeEmpty(directory, "A benchmark");
     LabProgram.Options options =
-        LabProgram.Options.onFreePorts(environment.repository(), directory);
+        LabProgram.Options.onFreePorts(
+            environment.repository(), directory, environment.variables());
     LabProgram system = LabProgram.starting(options, environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();

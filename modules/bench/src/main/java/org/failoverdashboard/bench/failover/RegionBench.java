@@ -76,7 +76,8 @@ public final class RegionBench {
     StateDirectory.takeEmpty(directory, "A benchmark");
     LabProgram system =
         LabProgram.starting(
-            LabProgram.Options.onFreePorts(environment.repository(), directory),
+            LabProgram.Options.onFreePorts(
+                environment.repository(), directory, environment.variables()),
             environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();

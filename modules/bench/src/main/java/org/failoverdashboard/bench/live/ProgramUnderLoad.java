@@ -111,7 +111,8 @@ final class ProgramUnderLoad implements AutoCloseable {
     unlimited.put("FAILOVER_LIMITS_REQUESTS_PER_SECOND", "0");
     unlimited.put("FAILOVER_LIMITS_WEBSOCKETS_PER_PERSON", "0");
     // As at every start after the first with so many servers.
-    unlimited.putIfAbsent(LibertyServer.TUNING, "large");
+    unlimited.put(
+        LibertyServer.TUNING, environment.variables().getOrDefault(LibertyServer.TUNING, "large"));
     Program program =
         Program.start(
             ProgramSettings.onFreePorts(

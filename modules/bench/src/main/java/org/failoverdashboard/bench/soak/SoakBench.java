@@ -65,7 +65,8 @@ public final class SoakBench {
     StateDirectory.takeEmpty(directory, "A soak");
     LabProgram system =
         LabProgram.starting(
-            LabProgram.Options.onFreePorts(environment.repository(), directory),
+            LabProgram.Options.onFreePorts(
+                environment.repository(), directory, environment.variables()),
             environment.time());
     Ending.closes("end-soak", system::close);
     Console console = environment.console();
