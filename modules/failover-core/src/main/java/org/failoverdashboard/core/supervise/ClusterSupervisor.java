@@ -282,7 +282,7 @@ public final class ClusterSupervisor {
             means.time().sleep(forOthers);
             return Next.AT_ONCE;
           }
-          failOver(means.journal().newId(), snapshot, decision, token);
+          failOver(means.emitter().newId(), snapshot, decision, token);
         }
       }
       case REFUSE -> state.refused(snapshot, decision);

@@ -139,7 +139,7 @@ public final class Corrections {
     try {
       means.records().adopt(adopting, primary.id(), token);
       means
-          .journal()
+          .emitter()
           .write(
               adopting.name(),
               "cluster.primary_adopted",
@@ -277,7 +277,7 @@ public final class Corrections {
     if (!ordered.id().equals(toldAlone)) {
       toldAlone = ordered.id();
       means
-          .journal()
+          .emitter()
           .write(
               seen.cluster().name(),
               "cluster.commits_alone",
@@ -370,7 +370,7 @@ public final class Corrections {
       situation.fenced(stray.id());
       hesitation.end();
       means
-          .journal()
+          .emitter()
           .write(
               cluster.name(),
               "cluster.stray_primary_fenced",

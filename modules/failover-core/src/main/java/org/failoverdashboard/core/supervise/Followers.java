@@ -353,7 +353,7 @@ final class Followers {
   private void tell(LostStandby lost, String type, String reason) {
     if (!reason.equals(told.put(lost.node().id(), reason))) {
       means
-          .journal()
+          .emitter()
           .write(
               lost.cluster().cluster().name(),
               type,

@@ -10,7 +10,7 @@ import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -24,7 +24,7 @@ public record Means(
     Leadership leadership,
     Servers servers,
     Together together,
-    Journal journal,
+    EventEmitter emitter,
     Time time,
     Patience patience,
     Patroni patroni) {
@@ -36,10 +36,10 @@ public record Means(
       Leadership leadership,
       Servers servers,
       Together together,
-      Journal journal,
+      EventEmitter emitter,
       Time time,
       Patience patience) {
-    this(watches, records, leadership, servers, together, journal, time, patience, Patroni.NONE);
+    this(watches, records, leadership, servers, together, emitter, time, patience, Patroni.NONE);
   }
 
   Failover failover(Claim claim, FailoverReport report, Counsel counsel) {

@@ -34,7 +34,7 @@ public final class PromotedNode {
   }
 
   private static boolean refusesAll(ClusterObservations seen) {
-    NodeObservations promoted = seen.primary().filter(Sightings::refuses).orElse(null);
+    NodeObservations promoted = seen.primary().filter(NodeKnowledge::refuses).orElse(null);
     if (promoted == null) {
       return false;
     }

@@ -24,7 +24,7 @@ import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Precedence;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -77,7 +77,7 @@ final class Rehearsal {
   }
 
   private static OpenIncident incident(Time time) {
-    Journal unheard = new Journal(_ -> {}, () -> NOBODYS, time);
+    EventEmitter unheard = new EventEmitter(_ -> {}, () -> NOBODYS, time);
     return new OpenIncident(
         NOBODYS, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
   }

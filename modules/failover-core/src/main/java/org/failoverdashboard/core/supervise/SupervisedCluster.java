@@ -194,13 +194,13 @@ public final class SupervisedCluster {
       OptionalLong since = primary == null ? OptionalLong.empty() : since(primary);
       open =
           new OpenIncident(
-              means.journal().newId(),
+              means.emitter().newId(),
               snapshot.observations().cluster().name(),
               primary == null ? "" : primary.node().name(),
               primary == null ? "" : primary.node().region(),
               OptionalLong.of(since.orElse(snapshot.nowNanos())),
               means.observer(),
-              means.journal());
+              means.emitter());
       incident = open;
     }
     return open;
@@ -235,7 +235,7 @@ public final class SupervisedCluster {
       keepOwn(incident);
     }
     OpenIncident open =
-        new OpenIncident(id, name(), primary, "", sinceNanos, means.observer(), means.journal());
+        new OpenIncident(id, name(), primary, "", sinceNanos, means.observer(), means.emitter());
     open.carriedOn();
     incident = open;
     return open;
@@ -277,7 +277,7 @@ public final class SupervisedCluster {
   /** Something was ordered and may not be done. */
   public void refused(PlacedOrder ordered, Decision decision) {
     means
-        .journal()
+        .emitter()
         .write(
             name(),
             "operation.refused",

@@ -21,7 +21,7 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -81,7 +81,7 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   public @Nullable Kind diagnosed;
 
   public State database = State.READY;
-  private final Journal journal = new Journal(told::add, () -> new UUID(1, nextId()), this);
+  private final EventEmitter emitter = new EventEmitter(told::add, () -> new UUID(1, nextId()), this);
   public long nanos = TestCluster.NOW;
   private long ids;
 
@@ -93,13 +93,13 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
     return ++ids;
   }
 
-  public Journal journal() {
-    return journal;
+  public EventEmitter emitter() {
+    return emitter;
   }
 
   public FleetBrake brake() {
     StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
-    return new FleetBrake(brake, () -> regions, records, journal, Actor.observer("here"), this);
+    return new FleetBrake(brake, () -> regions, records, emitter, Actor.observer("here"), this);
   }
 
   /** Of an observer that started a minute ago. */
@@ -140,7 +140,7 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   }
 
   public Means means() {
-    return new Means(this, records, records, servers, this, journal, this, Patience.DEFAULT);
+    return new Means(this, records, records, servers, this, emitter, this, Patience.DEFAULT);
   }
 
   public Claim claim() {

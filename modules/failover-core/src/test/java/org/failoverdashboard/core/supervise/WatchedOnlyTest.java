@@ -172,7 +172,7 @@ class WatchedOnlyTest implements Preflight {
             room.situation(),
             this,
             Optional.of(rejoinAction),
-            room.journal(),
+            room.emitter(),
             room);
 
     rejoiner.tend();

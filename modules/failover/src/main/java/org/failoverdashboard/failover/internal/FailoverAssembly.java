@@ -16,11 +16,11 @@ import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.Means;
-import org.failoverdashboard.core.supervise.Sightings;
+import org.failoverdashboard.core.supervise.NodeKnowledge;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Handover;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
@@ -163,7 +163,7 @@ public final class FailoverAssembly {
   private final Surroundings given;
   private final Lease lease;
   private final Candidacy candidacy;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Allowance considered;
   private final JdbcLedger ledger;
   private final Votes votes;
@@ -191,7 +191,7 @@ public final class FailoverAssembly {
     // The lease belongs to this run: a restarted observer is another one.
     this.lease = new Lease(given.database(), observer + "/" + given.ids().next(), given.time());
     this.candidacy = new Candidacy(lease, given.inventory(), this::isNeeded);
-    this.journal = new Journal(given.listeners(), given.ids(), given.time());
+    this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
     this.considered = new Allowance(CONSIDERED, CONSIDERED_A_SECOND, given.time().nanoTime());
     this.ledger =
         new JdbcLedger(
@@ -208,7 +208,7 @@ public final class FailoverAssembly {
             new StormBrake(StormBrake.Limits.DEFAULT),
             given.inventory()::regions,
             lease,
-            journal,
+            emitter,
             Actor.observer(observer),
             given.time());
     this.recordedBrake =
@@ -231,7 +231,7 @@ public final class FailoverAssembly {
             patroni,
             holds::tend,
             lease,
-            journal,
+            emitter,
             changed -> readinessListener.accept(changed),
             given.threads(),
             given.time());
@@ -256,7 +256,7 @@ public final class FailoverAssembly {
             lease,
             new VirtualTogether(given.threads()),
             readiness,
-            journal);
+            emitter);
     this.fenceKeeper =
         new FenceKeeper(
             new Fence(new NodeSql(given.connections(), node -> false)),
@@ -265,14 +265,14 @@ public final class FailoverAssembly {
             lease,
             new VirtualTogether(given.threads()),
             readiness,
-            journal,
+            emitter,
             given.time());
     this.approvals =
         new RecordedApprovals(
             orderService(),
             new OperationReader(given.database()),
             new ApprovalStore(given.database(), given.events()),
-            journal,
+            emitter,
             supervisors::wakeForOrders);
     MoveStore moveStore = new MoveStore(given.database(), given.events());
     this.moves =
@@ -283,7 +283,7 @@ public final class FailoverAssembly {
             readiness,
             patroni,
             moveStore,
-            journal,
+            emitter,
             given.ids());
     this.moveSchedule =
         new MoveSchedule(
@@ -306,7 +306,7 @@ public final class FailoverAssembly {
             orders(),
             given.authority(),
             new AppointmentStore(given.database(), given.events()),
-            journal,
+            emitter,
             given.ids(),
             given.time(),
             ledger::hasBegun);
@@ -323,7 +323,7 @@ public final class FailoverAssembly {
   private void recovered(Cluster known) {
     String primary =
         Optional.ofNullable(known.primary()).flatMap(known::node).map(Node::name).orElse("nobody");
-    journal.write(
+    emitter.write(
         known.name(),
         "cluster.primary_adopted",
         Actor.observer(given.watches().observer()),
@@ -355,9 +355,9 @@ public final class FailoverAssembly {
         ledger,
         lease,
         new JdbcServers(
-            given.connections(), new Sightings(given.watches(), cluster), senders, given.time()),
+            given.connections(), new NodeKnowledge(given.watches(), cluster), senders, given.time()),
         new VirtualTogether(given.threads()),
-        journal,
+        emitter,
         given.time(),
         Patience.DEFAULT,
         patroni);
@@ -370,7 +370,7 @@ public final class FailoverAssembly {
             .map(words ->
                 new RejoinCommand(words, given.rejoinLimit(), given.time()).in(given.threads()));
     return new Rejoiner(
-        ledger, given.watches(), lease, situation, readiness, rejoinAction, journal, given.time());
+        ledger, given.watches(), lease, situation, readiness, rejoinAction, emitter, given.time());
   }
 
   /** What would be done if a primary were lost now. */
@@ -405,7 +405,7 @@ public final class FailoverAssembly {
         new OrderPreview(given.watches(), situation, readiness, patroni),
         new OperationStore(given.database(), given.events()),
         new OperationReader(given.database()),
-        journal,
+        emitter,
         given.ids(),
         supervisors::wakeForOrders);
   }
@@ -446,7 +446,7 @@ public final class FailoverAssembly {
 
   /** Where people say that this installation shall act on what another one holds. */
   public TakeOvers takeOvers() {
-    return new RecordedTakeOvers(readiness, titles, journal);
+    return new RecordedTakeOvers(readiness, titles, emitter);
   }
 
   /** The storm brake of this observer. */

@@ -12,7 +12,7 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.Operation.Kind;
 import org.failoverdashboard.failover.api.OrderService.Request;
@@ -93,7 +93,7 @@ public abstract class LedCluster extends OneCluster {
         (cluster, request, checked, by) -> decision(foreseen),
         new OperationStore(database, history),
         new OperationReader(database),
-        new Journal(events::add, ids, time),
+        new EventEmitter(events::add, ids, time),
         ids,
         () -> {});
   }

@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.BrakeState;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -138,10 +138,10 @@ class StormBrakeIT extends LedCluster {
   private RecordedBrake brake(String observer, StormBrake brake) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
-    Journal journal = new Journal(events::add, ids, time);
+    EventEmitter emitter = new EventEmitter(events::add, ids, time);
     Actor actor = Actor.observer(observer);
     return new RecordedBrake(
-        new FleetBrake(brake, List::of, lease, journal, actor, time),
+        new FleetBrake(brake, List::of, lease, emitter, actor, time),
         database,
         (connection, told) -> {
           history.append(connection, told);

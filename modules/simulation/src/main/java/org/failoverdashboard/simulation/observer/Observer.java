@@ -14,13 +14,13 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
 import org.failoverdashboard.core.supervise.Means;
+import org.failoverdashboard.core.supervise.NodeKnowledge;
 import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.Sightings;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Handover;
 import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -59,7 +59,7 @@ public final class Observer {
   private final SimulatedLease lease;
   private final SqlRecords records;
   private final Situation situation;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Handover handover;
   private final Rejoiner rejoiner;
   private final Map<ClusterId, ClusterSupervisor> supervised = new LinkedHashMap<>();
@@ -86,13 +86,13 @@ public final class Observer {
             memory::published,
             memory::clusters,
             around.sabotage());
-    this.journal = new Journal(around.events(), this::newId, process.time());
+    this.emitter = new EventEmitter(around.events(), this::newId, process.time());
     FleetBrake brake =
         new FleetBrake(
             new StormBrake(around.sabotage().stormLimits()),
             around::regions,
             lease,
-            journal,
+            emitter,
             Actor.observer(process.name()),
             process.time());
     this.situation = new Situation(watches, database, lease, records, brake, process.time());
@@ -105,7 +105,7 @@ public final class Observer {
             situation,
             Preflight.NONE,
             Optional.of(around.rejoinAction()),
-            journal,
+            emitter,
             process.time());
   }
 
@@ -168,7 +168,7 @@ public final class Observer {
             lease,
             servers(cluster.id()),
             new FiberTogether(process),
-            journal,
+            emitter,
             process.time(),
             Patience.DEFAULT);
     ClusterSupervisor one =
@@ -206,12 +206,12 @@ public final class Observer {
   }
 
   private SqlServers servers(ClusterId cluster) {
-    Sightings sightings = new Sightings(watches, cluster);
+    NodeKnowledge knowledge = new NodeKnowledge(watches, cluster);
     return new SqlServers(
         process,
         connections,
-        sightings::gone,
-        sightings::timeline,
+        knowledge::gone,
+        knowledge::timeline,
         around.effects(),
         around.sabotage());
   }

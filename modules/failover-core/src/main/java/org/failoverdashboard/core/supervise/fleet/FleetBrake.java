@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.domain.StormBrake;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
@@ -24,7 +24,7 @@ public final class FleetBrake {
   private final StormBrake brake;
   private final Supplier<List<Region>> regions;
   private final Leadership leadership;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Actor observer;
   private final Time time;
   private boolean told;
@@ -36,13 +36,13 @@ public final class FleetBrake {
       StormBrake brake,
       Supplier<List<Region>> regions,
       Leadership leadership,
-      Journal journal,
+      EventEmitter emitter,
       Actor observer,
       Time time) {
     this.brake = brake;
     this.regions = regions;
     this.leadership = leadership;
-    this.journal = journal;
+    this.emitter = emitter;
     this.observer = observer;
     this.time = time;
   }
@@ -81,7 +81,7 @@ public final class FleetBrake {
   public Optional<DomainEvent> releasing(Actor operator, String reason) {
     return storm()
         .map(was ->
-            journal.ofFleet(
+            emitter.ofFleet(
                 "fleet.storm_brake_released",
                 operator,
                 reason,
@@ -94,7 +94,7 @@ public final class FleetBrake {
   /** Takes the brake off once that is recorded. */
   public void release(DomainEvent recorded) {
     takeOff();
-    journal.tell(recorded);
+    emitter.tell(recorded);
   }
 
   /**
@@ -118,11 +118,11 @@ public final class FleetBrake {
     if (storm.isEmpty() && told) {
       told = false;
       String reason = "every cluster is well, or a lost region explains what is not";
-      journal.writeOfFleet("fleet.storm_brake_ended", observer, reason, Map.of());
+      emitter.writeOfFleet("fleet.storm_brake_ended", observer, reason, Map.of());
     } else if (storm.isPresent() && !told && leadership.leading()) {
       told = true;
       Storm now = storm.get();
-      journal.writeOfFleet(
+      emitter.writeOfFleet(
           "fleet.storm_brake_engaged",
           observer,
           now.sentence() + ": no failover until the storm brake is released",

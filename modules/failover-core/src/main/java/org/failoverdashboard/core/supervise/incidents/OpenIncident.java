@@ -40,7 +40,7 @@ public final class OpenIncident {
   private final OptionalLong sinceNanos;
   private OptionalLong outageSinceNanos;
   private final Actor observer;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Set<IncidentPhase> told = EnumSet.noneOf(IncidentPhase.class);
   private String blockedBy = "";
   private boolean kept;
@@ -58,7 +58,7 @@ public final class OpenIncident {
       String region,
       OptionalLong sinceNanos,
       Actor observer,
-      Journal journal) {
+      EventEmitter emitter) {
     this.id = id;
     this.cluster = cluster;
     this.primary = primary;
@@ -66,7 +66,7 @@ public final class OpenIncident {
     this.sinceNanos = sinceNanos;
     this.outageSinceNanos = sinceNanos;
     this.observer = observer;
-    this.journal = journal;
+    this.emitter = emitter;
   }
 
   public UUID id() {
@@ -75,7 +75,7 @@ public final class OpenIncident {
 
   /** Whether it has lasted for so long; one that was carried on has. */
   public boolean lasts(Duration atLeast) {
-    return sinceNanos.isEmpty() || journal.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
+    return sinceNanos.isEmpty() || emitter.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
   }
 
   /**
@@ -88,13 +88,13 @@ public final class OpenIncident {
 
   /** From here on nobody can write: the outage of a planned change begins after its incident. */
   void outageBegins() {
-    outageSinceNanos = OptionalLong.of(journal.nanoTime());
+    outageSinceNanos = OptionalLong.of(emitter.nanoTime());
   }
 
   /** An outage that was seen to begin a moment ago; told again it stays as it was. */
   public void outageBegan(OptionalLong nanos) {
     if (!told.contains(IncidentPhase.QUIESCED)) {
-      outageSinceNanos = OptionalLong.of(nanos.orElseGet(journal::nanoTime));
+      outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }
 
@@ -105,7 +105,7 @@ public final class OpenIncident {
 
   private Map<String, Object> with(String name, OptionalLong since, Map<String, Object> payload) {
     Map<String, Object> all = new HashMap<>(payload);
-    since.ifPresent(nanos -> all.put(name, (journal.nanoTime() - nanos) / 1e6));
+    since.ifPresent(nanos -> all.put(name, (emitter.nanoTime() - nanos) / 1e6));
     return all;
   }
 
@@ -160,11 +160,11 @@ public final class OpenIncident {
       Map<String, Object> payload = new HashMap<>(more);
       payload.putAll(
           Map.of("elapsed_ms", 0.0, "primary", primary, "region", region, "evidence", evidence));
-      journal.write(
+      emitter.write(
           id,
           cluster,
           type(IncidentPhase.SUSPECTED),
-          journal.at(sinceNanos.orElseGet(journal::nanoTime)),
+          emitter.at(sinceNanos.orElseGet(emitter::nanoTime)),
           observer,
           id,
           evidence,
@@ -221,9 +221,9 @@ public final class OpenIncident {
 
   private void write(IncidentPhase phase, Actor actor, String reason, Map<String, Object> payload) {
     if (phase == IncidentPhase.ORDERED) {
-      journal.begin(id, cluster, type(phase), actor, reason, payload);
+      emitter.begin(id, cluster, type(phase), actor, reason, payload);
     } else {
-      journal.write(cluster, type(phase), actor, id, reason, payload);
+      emitter.write(cluster, type(phase), actor, id, reason, payload);
     }
   }
 
@@ -240,14 +240,14 @@ public final class OpenIncident {
   /** Tells an incident how its failover goes on. */
   private static final class PhaseReport implements SwitchoverReport {
     private final OpenIncident incident;
-    private final Journal journal;
+    private final EventEmitter emitter;
     private final String cluster;
     private final long term;
     private final Actor observer;
 
     PhaseReport(OpenIncident incident, String cluster, long term) {
       this.incident = incident;
-      this.journal = incident.journal;
+      this.emitter = incident.emitter;
       this.cluster = cluster;
       this.term = term;
       this.observer = incident.observer;
@@ -269,7 +269,7 @@ public final class OpenIncident {
     private void step(String type, Step step, List<String> nodes, String reason) {
       Map<String, Object> payload =
           incident.aged(Map.of("step", step.name(), "nodes", nodes, "term", term));
-      journal.write(cluster, type, observer, incident.id(), reason, payload);
+      emitter.write(cluster, type, observer, incident.id(), reason, payload);
     }
 
     @Override

@@ -126,7 +126,7 @@ final class ClusterSwitchoverRun {
     if (decision.outcome() == Outcome.REFUSE) {
       orders.refuse(ordered, decision, token);
     } else if (before != null && leader != null) {
-      Begun begun = new Begun(Step.AIMED, means.journal().newId(), leader.id(), before);
+      Begun begun = new Begun(Step.AIMED, means.emitter().newId(), leader.id(), before);
       means.records().intend(ordered, begun, token);
       OpenIncident open = state.ordered(ordered, decision, begun.incident(), main);
       // Whoever leads after this observer ends it.

@@ -81,7 +81,7 @@ public final class Orders {
       return; // It stays recorded as waiting, and is refused with the reason when it comes again.
     }
     try {
-      UUID incident = means.journal().newId();
+      UUID incident = means.emitter().newId();
       Claim claim = means.records().claim(ordered.id(), incident, electorate, decision, token);
       state.at(claim);
       state.switchOver(claim, state.ordered(ordered, decision, claim), Switchover::begin);

@@ -176,7 +176,7 @@ public final class PatroniRun {
       means.records().handToPatroni(ordered, open.id(), token);
       return new Begun(open, before);
     }
-    var incident = means.journal().newId();
+    var incident = means.emitter().newId();
     long before = means.time().nanoTime();
     means.records().handToPatroni(ordered, incident, token);
     Cluster cluster = snapshot.observations().cluster();

@@ -17,7 +17,7 @@ import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.Records;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -104,7 +104,7 @@ public final class Rejoiner {
   private final Situation situation;
   private final Preflight preflight;
   private final Optional<RejoinAction> rejoinAction;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Time time;
   private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
 
@@ -121,7 +121,7 @@ public final class Rejoiner {
       Situation situation,
       Preflight preflight,
       Optional<RejoinAction> rejoinAction,
-      Journal journal,
+      EventEmitter emitter,
       Time time) {
     this.records = records;
     this.watches = watches;
@@ -129,7 +129,7 @@ public final class Rejoiner {
     this.situation = situation;
     this.preflight = preflight;
     this.rejoinAction = rejoinAction;
-    this.journal = journal;
+    this.emitter = emitter;
     this.time = time;
   }
 
@@ -421,7 +421,7 @@ public final class Rejoiner {
       String type,
       String reason,
       Map<String, Object> payload) {
-    journal.write(cluster.name(), type, observer(), incident, reason, payload);
+    emitter.write(cluster.name(), type, observer(), incident, reason, payload);
   }
 
   private Actor observer() {

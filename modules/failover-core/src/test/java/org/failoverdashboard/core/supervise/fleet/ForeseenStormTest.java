@@ -8,7 +8,7 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.FakeRoom;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Test;
 
@@ -43,9 +43,9 @@ class ForeseenStormTest {
   }
 
   private Situation situation() {
-    Journal journal = new Journal(room.told::add, () -> new UUID(2, 2), room);
+    EventEmitter emitter = new EventEmitter(room.told::add, () -> new UUID(2, 2), room);
     Actor here = Actor.observer("here");
-    FleetBrake fleet = new FleetBrake(brake, List::of, room.records, journal, here, room);
+    FleetBrake fleet = new FleetBrake(brake, List::of, room.records, emitter, here, room);
     return new Situation(room, room, room.records, room.records, fleet, room);
   }
 }

@@ -126,7 +126,7 @@ class ClusterSwitchoverRunTest implements Patroni {
             room.records,
             room.servers,
             room,
-            room.journal(),
+            room.emitter(),
             room,
             Patience.DEFAULT,
             this);

@@ -74,7 +74,7 @@ class PatroniRunTest implements Patroni {
             room.records,
             room.servers,
             together,
-            room.journal(),
+            room.emitter(),
             room,
             Patience.DEFAULT,
             this);

@@ -619,7 +619,7 @@ class RejoinerTest {
         situation,
         Preflight.NONE,
         rejoinAction,
-        room.journal(),
+        room.emitter(),
         room);
   }
 }

@@ -25,7 +25,7 @@ import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
@@ -67,7 +67,7 @@ public final class RegionMoves implements MoveService {
   private final Preflight preflight;
   private final Patroni patroni;
   private final MoveStore store;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Ids ids;
 
   public RegionMoves(
@@ -77,7 +77,7 @@ public final class RegionMoves implements MoveService {
       Preflight preflight,
       Patroni patroni,
       MoveStore store,
-      Journal journal,
+      EventEmitter emitter,
       Ids ids) {
     this.inventory = inventory;
     this.watches = watches;
@@ -85,7 +85,7 @@ public final class RegionMoves implements MoveService {
     this.preflight = preflight;
     this.patroni = patroni;
     this.store = store;
-    this.journal = journal;
+    this.emitter = emitter;
     this.ids = ids;
   }
 
@@ -398,7 +398,7 @@ public final class RegionMoves implements MoveService {
     List<Home> homes = homes(request.kind(), meant);
     UUID id = ids.next();
     DomainEvent told =
-        journal.ofFleet(
+        emitter.ofFleet(
             request.kind() == Kind.EVACUATE ? "fleet.region_closed" : "fleet.region_opened",
             by,
             reason,
@@ -424,7 +424,7 @@ public final class RegionMoves implements MoveService {
                     homes),
                 told));
     if (recorded.equals(id)) {
-      journal.tell(told);
+      emitter.tell(told);
     }
     return recorded;
   }
@@ -475,7 +475,7 @@ public final class RegionMoves implements MoveService {
       throw new InventoryConflictException(
           "", "A cluster of move " + id + " is on its way now: wait a moment, and end it then.");
     }
-    journal.tell(told);
+    emitter.tell(told);
   }
 
   @Override
@@ -504,13 +504,13 @@ public final class RegionMoves implements MoveService {
     DomainEvent told = changed(id, by, what);
     boolean changed = asking(() -> store.change(told, sql, parameters));
     if (changed) {
-      journal.tell(told);
+      emitter.tell(told);
     }
     return changed;
   }
 
   private DomainEvent changed(UUID id, Actor by, String what) {
-    return journal.ofFleet("fleet.region_move_changed", by, what, Map.of("move", id.toString()));
+    return emitter.ofFleet("fleet.region_move_changed", by, what, Map.of("move", id.toString()));
   }
 
   private Stored stored(UUID id) {

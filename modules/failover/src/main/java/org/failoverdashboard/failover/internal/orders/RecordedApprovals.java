@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.SecondPerson;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.Approvals;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
@@ -31,7 +31,7 @@ public final class RecordedApprovals implements Approvals {
   private final OrderService orderService;
   private final OperationReader reader;
   private final ApprovalStore store;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Runnable wake;
 
   /**
@@ -42,12 +42,12 @@ public final class RecordedApprovals implements Approvals {
       OrderService orderService,
       OperationReader reader,
       ApprovalStore store,
-      Journal journal,
+      EventEmitter emitter,
       Runnable wake) {
     this.orderService = orderService;
     this.reader = reader;
     this.store = store;
-    this.journal = journal;
+    this.emitter = emitter;
     this.wake = wake;
   }
 
@@ -104,7 +104,7 @@ public final class RecordedApprovals implements Approvals {
           "What would be lost has grown since you looked: " + risk.sentence() + ". Look again.");
     }
     DomainEvent told =
-        journal.event(
+        emitter.event(
             operation.cluster(),
             "operation.approved",
             person,
@@ -117,7 +117,7 @@ public final class RecordedApprovals implements Approvals {
       store.approve(id, asked.cluster(), person.name(), reason, risk, told);
       return id;
     });
-    journal.tell(told);
+    emitter.tell(told);
     wake.run();
   }
 
@@ -127,7 +127,7 @@ public final class RecordedApprovals implements Approvals {
     Operation operation = operation(id);
     asked(id);
     DomainEvent told =
-        journal.event(
+        emitter.event(
             operation.cluster(),
             "operation.denied",
             by,
@@ -137,16 +137,16 @@ public final class RecordedApprovals implements Approvals {
       store.deny(id, by.name(), reason, told);
       return id;
     });
-    journal.tell(told);
+    emitter.tell(told);
   }
 
   /** Ends what nobody answered in time. To be called every second. */
   public void expire() throws SQLException {
-    store.expire(this::expired).forEach(journal::tell);
+    store.expire(this::expired).forEach(emitter::tell);
   }
 
   private DomainEvent expired(ApprovalStore.Expired expired) {
-    return journal.event(
+    return emitter.event(
         expired.cluster(),
         "operation.expired",
         Actor.rule(SecondPerson.RULE),

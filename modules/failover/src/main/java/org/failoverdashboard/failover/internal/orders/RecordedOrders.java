@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.domain.SecondPerson;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.failover.internal.orders.OperationStore.Risk;
@@ -37,7 +37,7 @@ public final class RecordedOrders implements OrderService {
   private final Preview preview;
   private final OperationStore store;
   private final OperationReader reader;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Ids ids;
   private final Runnable wake;
 
@@ -56,7 +56,7 @@ public final class RecordedOrders implements OrderService {
       Preview preview,
       OperationStore store,
       OperationReader reader,
-      Journal journal,
+      EventEmitter emitter,
       Ids ids,
       Runnable wake) {
     this.inventory = inventory;
@@ -64,7 +64,7 @@ public final class RecordedOrders implements OrderService {
     this.preview = preview;
     this.store = store;
     this.reader = reader;
-    this.journal = journal;
+    this.emitter = emitter;
     this.ids = ids;
     this.wake = wake;
   }
@@ -120,7 +120,7 @@ public final class RecordedOrders implements OrderService {
             told,
             beside);
     if (recorded.equals(id)) {
-      told.forEach(journal::tell);
+      told.forEach(emitter::tell);
     }
     wake.run();
     return recorded;
@@ -220,7 +220,7 @@ public final class RecordedOrders implements OrderService {
   private List<DomainEvent> events(
       UUID id, Request request, Cluster cluster, Checked checked, Actor by, @Nullable Risk risk) {
     DomainEvent ordered =
-        journal.event(
+        emitter.event(
             id,
             cluster.name(),
             "operation.ordered",
@@ -235,7 +235,7 @@ public final class RecordedOrders implements OrderService {
       return List.of(ordered);
     }
     DomainEvent asks =
-        journal.event(
+        emitter.event(
             cluster.name(),
             "operation.awaits_approval",
             Actor.rule(SecondPerson.RULE),

@@ -21,7 +21,7 @@ import org.failoverdashboard.core.domain.SwitchoverRules;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.Appointment;
 import org.failoverdashboard.failover.api.Appointments;
@@ -78,7 +78,7 @@ public final class StoredAppointments implements Appointments {
   private final RecordedOrders orders;
   private final Authority authority;
   private final AppointmentStore store;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Ids ids;
   private final Time time;
 
@@ -111,7 +111,7 @@ public final class StoredAppointments implements Appointments {
       RecordedOrders orders,
       Authority authority,
       AppointmentStore store,
-      Journal journal,
+      EventEmitter emitter,
       Ids ids,
       Time time,
       Predicate<UUID> begun) {
@@ -124,7 +124,7 @@ public final class StoredAppointments implements Appointments {
     this.orders = orders;
     this.authority = authority;
     this.store = store;
-    this.journal = journal;
+    this.emitter = emitter;
     this.ids = ids;
     this.time = time;
     this.begun = begun;
@@ -158,7 +158,7 @@ public final class StoredAppointments implements Appointments {
     UUID id = ids.next();
     String reason = Reasons.required(request.reason());
     DomainEvent told =
-        journal.event(
+        emitter.event(
             cluster.name(),
             "cluster.switchover_set",
             by,
@@ -182,7 +182,7 @@ public final class StoredAppointments implements Appointments {
             digest);
     UUID recorded = asking(() -> store.record(entry, told));
     if (recorded.equals(id)) {
-      journal.tell(told);
+      emitter.tell(told);
     }
     return recorded;
   }
@@ -224,13 +224,13 @@ public final class StoredAppointments implements Appointments {
     DomainEvent told = calledOff(appointment, by, reason);
     boolean calledOff = store.callOff(appointment.id(), outcome, told);
     if (calledOff) {
-      journal.tell(told);
+      emitter.tell(told);
     }
     return calledOff;
   }
 
   private DomainEvent calledOff(Appointment appointment, Actor by, String reason) {
-    return journal.event(
+    return emitter.event(
         appointment.cluster(),
         "cluster.switchover_called_off",
         by,
@@ -248,7 +248,7 @@ public final class StoredAppointments implements Appointments {
         (operation.term() == null ? "" : "it was begun and undone: ") + operation.outcome();
     DomainEvent told = calledOff(appointment, RULE, why);
     if (store.undone(appointment.id(), why, told)) {
-      journal.tell(told);
+      emitter.tell(told);
     }
   }
 

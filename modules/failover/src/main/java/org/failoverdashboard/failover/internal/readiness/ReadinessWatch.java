@@ -30,7 +30,7 @@ import org.failoverdashboard.core.readiness.Title;
 import org.failoverdashboard.core.readiness.WhoActs;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
@@ -94,7 +94,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   private final Patroni patroni;
   private final BiPredicate<ClusterObserved, WhoActs> holds;
   private final Leadership leadership;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Consumer<ReadinessChanged> listeners;
   private final ThreadFactory threads;
   private final Together together;
@@ -122,7 +122,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
       Patroni patroni,
       BiPredicate<ClusterObserved, WhoActs> holds,
       Leadership leadership,
-      Journal journal,
+      EventEmitter emitter,
       Consumer<ReadinessChanged> listeners,
       ThreadFactory threads,
       Time time) {
@@ -134,7 +134,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     this.patroni = patroni;
     this.holds = holds;
     this.leadership = leadership;
-    this.journal = journal;
+    this.emitter = emitter;
     this.listeners = listeners;
     this.threads = threads;
     this.together = new VirtualTogether(threads);
@@ -396,7 +396,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
                 began.stream().map(Finding::consequence),
                 ended.stream().map(finding -> "No longer: " + finding.consequence()))
             .collect(Collectors.joining(" "));
-    journal.write(
+    emitter.write(
         cluster.name(),
         "cluster.readiness_changed",
         Actor.observer(watches.observer()),

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.core.readiness.WhoActs;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.api.TakeOvers;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Orders to take clusters over: recorded first, so that they hold where no server takes writes; the
  * observer that leads then writes them on the servers.
  */
-public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, Journal journal)
+public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, EventEmitter emitter)
     implements TakeOvers {
   @Override
   public Duration takeOver(Cluster cluster, Actor by, @Nullable String reason) {
@@ -33,14 +33,14 @@ public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, Journal
               .formatted(cluster.name(), cluster.name()));
     }
     DomainEvent told =
-        journal.event(cluster.name(), "cluster.taken_over", by, why, Map.of("taken", number.get()));
+        emitter.event(cluster.name(), "cluster.taken_over", by, why, Map.of("taken", number.get()));
     try {
       titles.take(cluster.id(), number.get(), told);
     } catch (SQLException failure) {
       throw unavailable(failure);
     }
     readiness.forget(cluster.id());
-    journal.tell(told);
+    emitter.tell(told);
     return Titles.FRESH;
   }
 }

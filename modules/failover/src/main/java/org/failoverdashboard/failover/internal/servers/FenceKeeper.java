@@ -15,7 +15,7 @@ import org.failoverdashboard.core.plan.Servers.Retired;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
@@ -60,7 +60,7 @@ public final class FenceKeeper {
   private final Leadership leadership;
   private final Together together;
   private final Preflight preflight;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Time time;
   private final Map<NodeId, Writers> writers = new ConcurrentHashMap<>();
 
@@ -83,7 +83,7 @@ public final class FenceKeeper {
       Leadership leadership,
       Together together,
       Preflight preflight,
-      Journal journal,
+      EventEmitter emitter,
       Time time) {
     this.fence = fence;
     this.senders = senders;
@@ -91,7 +91,7 @@ public final class FenceKeeper {
     this.leadership = leadership;
     this.together = together;
     this.preflight = preflight;
-    this.journal = journal;
+    this.emitter = emitter;
     this.time = time;
   }
 
@@ -333,7 +333,7 @@ public final class FenceKeeper {
   }
 
   private void tell(Cluster cluster, Node node, String type, String reason) {
-    journal.write(
+    emitter.write(
         cluster.name(),
         type,
         Actor.observer(watches.observer()),

@@ -18,7 +18,7 @@ import org.failoverdashboard.core.plan.RecoveryException;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Together;
-import org.failoverdashboard.core.supervise.Sightings;
+import org.failoverdashboard.core.supervise.NodeKnowledge;
 import org.failoverdashboard.monitoring.api.observations.Recovery;
 import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -135,8 +135,8 @@ public final class JdbcServers implements Servers {
   private final Function<Node, Lsn> heldBefore;
   private final Time time;
 
-  public JdbcServers(NodeConnections connections, Sightings sightings, Senders senders, Time time) {
-    this(connections, sightings::gone, sightings::timeline, sightings::heldBefore, senders, time);
+  public JdbcServers(NodeConnections connections, NodeKnowledge knowledge, Senders senders, Time time) {
+    this(connections, knowledge::gone, knowledge::timeline, knowledge::heldBefore, senders, time);
   }
 
   /** Where nothing was seen that a standby must still hold. */

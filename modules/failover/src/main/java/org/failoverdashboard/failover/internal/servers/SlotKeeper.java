@@ -15,7 +15,7 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.Leadership;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.domain.SlotRules;
 import org.failoverdashboard.failover.domain.SlotServer;
 import org.failoverdashboard.failover.domain.SlotTask;
@@ -54,7 +54,7 @@ public final class SlotKeeper {
   private final Leadership leadership;
   private final Together together;
   private final Preflight preflight;
-  private final Journal journal;
+  private final EventEmitter emitter;
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /**
@@ -69,7 +69,7 @@ public final class SlotKeeper {
       Leadership leadership,
       Together together,
       Preflight preflight,
-      Journal journal) {
+      EventEmitter emitter) {
     this.slots = slots;
     this.names = names;
     this.upstreams = upstreams;
@@ -77,7 +77,7 @@ public final class SlotKeeper {
     this.leadership = leadership;
     this.together = together;
     this.preflight = preflight;
-    this.journal = journal;
+    this.emitter = emitter;
   }
 
   /** Done every half minute or so; returns when every server was seen to that answers. */
@@ -204,7 +204,7 @@ public final class SlotKeeper {
   }
 
   private void write(Cluster cluster, String type, SlotTask task, String reason) {
-    journal.write(
+    emitter.write(
         cluster.name(),
         type,
         Actor.observer(watches.observer()),

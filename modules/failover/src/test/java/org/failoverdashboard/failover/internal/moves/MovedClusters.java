@@ -21,7 +21,7 @@ import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.MoveService.Foreseen;
@@ -202,7 +202,7 @@ abstract class MovedClusters extends ThreeClusters {
 
   final void assemble() {
     UuidV7 ids = new UuidV7(new SystemTime(), new SecureRandom());
-    Journal journal = new Journal(event -> {}, ids, new SystemTime());
+    EventEmitter emitter = new EventEmitter(event -> {}, ids, new SystemTime());
     Inventory inventory = new Known();
     Lookout watching = () -> IntStream.rangeClosed(1, 3).mapToObj(this::seen).toList();
     StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
@@ -212,7 +212,7 @@ abstract class MovedClusters extends ThreeClusters {
             new ReadyDatabase(),
             watching,
             new Votes(database, "here"),
-            new FleetBrake(brake, inventory::regions, watching, journal, ANN, time),
+            new FleetBrake(brake, inventory::regions, watching, emitter, ANN, time),
             time);
     RecordedOrders orders =
         new RecordedOrders(
@@ -223,12 +223,12 @@ abstract class MovedClusters extends ThreeClusters {
             },
             new OperationStore(database, (_, _) -> {}),
             new OperationReader(database),
-            journal,
+            emitter,
             ids,
             () -> {});
     moves =
         new RegionMoves(
-            inventory, watching, situation, Preflight.NONE, new Away(), store, journal, ids);
+            inventory, watching, situation, Preflight.NONE, new Away(), store, emitter, ids);
     schedule =
         new MoveSchedule(
             moves, store, orders, inventory, watching, situation, Preflight.NONE, watching);

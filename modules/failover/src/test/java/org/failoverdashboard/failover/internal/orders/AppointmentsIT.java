@@ -20,7 +20,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.Preflight;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.Appointment;
 import org.failoverdashboard.failover.api.Authority;
@@ -281,7 +281,7 @@ class AppointmentsIT extends LedCluster {
   private StoredAppointments appointments(Authority authority) {
     SystemTime time = new SystemTime();
     UuidV7 ids = new UuidV7(time, new SecureRandom());
-    Journal journal = new Journal(events::add, ids, time);
+    EventEmitter emitter = new EventEmitter(events::add, ids, time);
     Lookout nobody = () -> watched;
     StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
     return new StoredAppointments(
@@ -292,7 +292,7 @@ class AppointmentsIT extends LedCluster {
             new ReadyDatabase(),
             lease,
             new Votes(database, "here"),
-            new FleetBrake(brake, List::of, lease, journal, ADMIN, time),
+            new FleetBrake(brake, List::of, lease, emitter, ADMIN, time),
             time),
         Preflight.NONE,
         Patroni.NONE,
@@ -300,7 +300,7 @@ class AppointmentsIT extends LedCluster {
         orders(),
         authority,
         new AppointmentStore(database, history),
-        journal,
+        emitter,
         ids,
         this.time,
         begun::contains);
@@ -328,7 +328,7 @@ class AppointmentsIT extends LedCluster {
 
   private static DomainEvent told() {
     SystemTime time = new SystemTime();
-    return new Journal(event -> {}, new UuidV7(time, new SecureRandom()), time)
+    return new EventEmitter(event -> {}, new UuidV7(time, new SecureRandom()), time)
         .event("orders", "test.told", ADMIN, "why", Map.of());
   }
 

@@ -14,7 +14,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.failover.api.Approvals.Assessment;
 import org.failoverdashboard.failover.api.Operation;
@@ -255,7 +255,7 @@ class ApprovalsIT extends OneCluster {
         orders(),
         new OperationReader(database),
         new ApprovalStore(database, history),
-        new Journal(events::add, new UuidV7(time, new SecureRandom()), time),
+        new EventEmitter(events::add, new UuidV7(time, new SecureRandom()), time),
         () -> {});
   }
 
@@ -268,7 +268,7 @@ class ApprovalsIT extends OneCluster {
         (cluster, request, checked, by) -> decision(),
         new OperationStore(database, history),
         new OperationReader(database),
-        new Journal(events::add, ids, time),
+        new EventEmitter(events::add, ids, time),
         ids,
         () -> {});
   }

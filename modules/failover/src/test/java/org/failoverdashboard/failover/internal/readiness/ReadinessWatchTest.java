@@ -24,7 +24,7 @@ import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.readiness.Title;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.internal.LedCluster;
@@ -73,7 +73,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
           new DeclaredPatroni(),
           (cluster, acts) -> true,
           this,
-          new Journal(told::add, () -> new UUID(0, 7), this),
+          new EventEmitter(told::add, () -> new UUID(0, 7), this),
           changes::add,
           Lookout::inPlace,
           this);
@@ -192,11 +192,11 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
     watch.now(seen());
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
-    Journal journal = new Journal(told::add, () -> new UUID(0, 7), this);
+    EventEmitter emitter = new EventEmitter(told::add, () -> new UUID(0, 7), this);
     Actor ann = Actor.person("ann");
     FleetBrake brake =
         new FleetBrake(
-            new StormBrake(StormBrake.Limits.DEFAULT), List::of, this, journal, ann, this);
+            new StormBrake(StormBrake.Limits.DEFAULT), List::of, this, emitter, ann, this);
     Votes votes = new Votes(new PGSimpleDataSource(), "here");
     Situation situation = new Situation(this, new ReadyDatabase(), this, votes, brake, this);
 

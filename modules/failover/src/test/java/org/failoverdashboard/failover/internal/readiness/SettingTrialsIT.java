@@ -22,7 +22,7 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.readiness.Hold;
 import org.failoverdashboard.core.readiness.Title;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.Lookout;
@@ -88,7 +88,7 @@ final class SettingTrialsIT implements Lookout, Time {
             Patroni.NONE,
             (cluster, acts) -> true,
             this,
-            new Journal(event -> {}, UUID::randomUUID, this),
+            new EventEmitter(event -> {}, UUID::randomUUID, this),
             changed -> {},
             Lookout::inPlace,
             this);

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.embedded.Signal;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.Lookout;
@@ -320,7 +320,7 @@ final class FenceKeeperIT extends OldPrimary {
             throw new AssertionError("nobody ordered anything");
           }
         },
-        new Journal(told::add, () -> new UUID(0, 7), time),
+        new EventEmitter(told::add, () -> new UUID(0, 7), time),
         clock);
   }
 }

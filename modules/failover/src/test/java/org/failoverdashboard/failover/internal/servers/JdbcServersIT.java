@@ -27,7 +27,7 @@ import org.failoverdashboard.core.plan.RecoveryException;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.core.plan.Servers.Promoted;
-import org.failoverdashboard.core.supervise.Sightings;
+import org.failoverdashboard.core.supervise.NodeKnowledge;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
 import org.failoverdashboard.failover.internal.Lookout;
@@ -313,7 +313,7 @@ final class JdbcServersIT {
     JdbcServers servers =
         new JdbcServers(
             connections,
-            new Sightings(watching, ORDERS),
+            new NodeKnowledge(watching, ORDERS),
             new Senders(connections, Thread.ofVirtual().factory()),
             time);
 

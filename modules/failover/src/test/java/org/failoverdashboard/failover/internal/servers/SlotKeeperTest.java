@@ -16,7 +16,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.Preflight;
-import org.failoverdashboard.core.supervise.incidents.Journal;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.failover.domain.Slot;
 import org.failoverdashboard.failover.domain.SlotServer;
 import org.failoverdashboard.failover.domain.SlotTask;
@@ -82,7 +82,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
               throw new AssertionError("nobody ordered anything");
             }
           },
-          new Journal(told::add, () -> new UUID(0, 7), new SystemTime()));
+          new EventEmitter(told::add, () -> new UUID(0, 7), new SystemTime()));
 
   @Test
   void aSlotThatIsMissingIsMadeAndTold() throws SQLException {

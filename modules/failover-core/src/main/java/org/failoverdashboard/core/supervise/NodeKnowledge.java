@@ -11,18 +11,18 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /** What this observer has seen of a cluster's nodes, as far as acting on them needs it. */
-public final class Sightings {
+public final class NodeKnowledge {
   private final ClusterWatches watches;
   private final ClusterId cluster;
 
-  public Sightings(ClusterWatches watches, ClusterId cluster) {
+  public NodeKnowledge(ClusterWatches watches, ClusterId cluster) {
     this.watches = watches;
     this.cluster = cluster;
   }
 
   /** Whether there is proof by now that nobody can use a node. */
   public boolean gone(Node node) {
-    return seen(node, Sightings::refuses, false);
+    return seen(node, NodeKnowledge::refuses, false);
   }
 
   /**

@@ -10,13 +10,13 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Says what happened to a cluster; returns at once. */
-public final class Journal {
+/** Makes an event of what happened and hands it to the listeners; returns at once. */
+public final class EventEmitter {
   private final Consumer<DomainEvent> listeners;
   private final Ids ids;
   private final Time time;
 
-  public Journal(Consumer<DomainEvent> listeners, Ids ids, Time time) {
+  public EventEmitter(Consumer<DomainEvent> listeners, Ids ids, Time time) {
     this.listeners = listeners;
     this.ids = ids;
     this.time = time;
