@@ -38,7 +38,7 @@ export function firstDeed(cluster) {
 }
 
 /**
- * The same as things to be found by name.
+ * A cluster's actions as things to be found by name.
  *
  * @param to tells the address of a cluster's page
  * @returns [{ kind, name, detail, to }]

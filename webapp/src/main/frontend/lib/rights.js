@@ -18,7 +18,7 @@ const mine = () => document.documentElement.dataset.grants ?? "";
 
 /** Switchovers, pauses, simulations, ...: nothing of it in the past. */
 export const mayAct = (cluster) => !asOf() && holdsAny(mine(), ["operator", "admin"], cluster);
-/** The same on any cluster at all. */
+/** Whether one may act on any cluster at all. */
 export const mayActSomewhere = () => !asOf() && mine().split(" ").some((grant) => ["operator", "admin"].includes(grant.split(":")[0]));
 /** Whether nothing is hidden: who sees some clusters only is refused what is told of all, and that is recorded. */
 export const seesAll = () => holdsAny(mine(), ["viewer", "operator", "admin"]);

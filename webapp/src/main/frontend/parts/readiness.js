@@ -28,7 +28,7 @@ export const readiness = (item) => [
   h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, summary(item), findings(item, true)),
 ];
 
-/** The same, open to all who are to read it before they decide, beside the forms of the inventory. */
+/** One cluster's readiness beside the forms of the inventory, open to all who are to read it before they decide. */
 export const listed = (item) => [
   h("p", { "data-key": "state" }, badge(readinessLook(item))),
   findings(item, false),

@@ -27,7 +27,7 @@ export const wrongRegions = (regions) =>
 const named = ({ region, look, simulated }) =>
   h("a", { href: regionPath(region.code), "data-key": region.code, title: `${region.name}: ${look.word}` }, region.code, simulated.length > 0 && h("span", { class: "quiet" }, ` (simulated ${simulated.join(", ")})`));
 
-/** The same overview, of these alone. */
+/** The address of this overview with the regions in that state alone. */
 function rest(state) {
   const asked = new URLSearchParams(location.search);
   asked.set("state", state);

@@ -105,7 +105,7 @@ public final class TestCluster {
     return healthy().refuses("alpha").receivesNothing("beta", 1000).receivesNothing("gamma", 1000);
   }
 
-  /** The same, where commits waited for these standbys. */
+  /** The primary refuses connections, both standbys have lost it, and commits waited for these. */
   public static TestCluster dead(String synchronous) {
     return new TestCluster()
         .synchronous(synchronous)
@@ -189,7 +189,10 @@ public final class TestCluster {
     return this;
   }
 
-  /** The same, where that server was promoted so long after the others were started. */
+  /**
+   * The history file of that timeline on a server that was promoted so long after the others were
+   * started.
+   */
   public TestCluster promoted(String name, int timeline, String file, Duration after) {
     histories.put(name, TimelineHistory.parse(timeline, file).since(STARTED.plus(after)));
     return this;
@@ -389,7 +392,7 @@ public final class TestCluster {
     return cut(name, position, position);
   }
 
-  /** The same, where it has replayed no more than that. */
+  /** It has no upstream any more, and has replayed no more than that. */
   public TestCluster cut(String name, long position, long replayed) {
     return answers(
         name,
@@ -417,7 +420,7 @@ public final class TestCluster {
         answer -> answer.senders = sender(standby, syncState, new Lsn(1000)));
   }
 
-  /** The same a second ago: it has not answered since. */
+  /** That standby streamed from it a second ago; it has not answered since. */
   public TestCluster sentBefore(String name, String standby) {
     Answer before = new Answer(false, 1, new Lsn(1000));
     before.senders = sender(standby, "quorum", new Lsn(1000));

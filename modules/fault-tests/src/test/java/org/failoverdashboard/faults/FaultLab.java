@@ -223,12 +223,12 @@ final class FaultLab implements AutoCloseable {
     paused.remove(node);
   }
 
-  /** The same is wrong with the links between a node and all observers. */
+  /** Gives that fault to the links between a node and all observers. */
   void observersTo(LabNode node, LinkFault fault) {
     seats.forEach(seat -> seat.network().to(node).fault(fault));
   }
 
-  /** The same is wrong with the links between a node and its standbys. */
+  /** Gives that fault to the links between a node and its standbys. */
   void replicationFrom(LabNode node, LinkFault fault) {
     node.replicationProxy().fault(fault);
   }

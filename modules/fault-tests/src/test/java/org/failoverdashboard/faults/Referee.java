@@ -100,7 +100,7 @@ final class Referee implements AutoCloseable {
     return overlaps(writes);
   }
 
-  /** The same of some writes only. */
+  /** Pairs of nodes that were primaries at once, judged by these writes only. */
   static List<String> overlaps(List<Write> writes) {
     Map<Reign, List<Write>> reigns = new LinkedHashMap<>();
     for (Write write : writes) {

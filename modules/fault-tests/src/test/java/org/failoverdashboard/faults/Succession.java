@@ -57,14 +57,14 @@ final class Succession implements AutoCloseable {
     inherit();
   }
 
-  /** The same where no other observer runs. */
+  /** The leader dies before the record, and no other observer takes over. */
   void dieWithoutHeir() {
     awaitTheMoment();
     leader.kill();
     hold.letNothingBeRecorded();
   }
 
-  /** The same, and the control database loses what was recorded before. */
+  /** The leader dies before the record, and the control database loses what was recorded before. */
   void dieWithTheRecordsSince(Replaced before) {
     awaitTheMoment();
     leader.kill();
@@ -91,7 +91,7 @@ final class Succession implements AutoCloseable {
     inherit();
   }
 
-  /** The same where no other observer runs. */
+  /** The leader dies when the step is recorded and not taken, and no other observer takes over. */
   void dieBeforeTheEffectWithoutHeir() {
     awaitTheMoment();
     leader.kill();

@@ -43,7 +43,7 @@ public final class Servers {
     return state(true, replayed, receiver, List.of(), false, version);
   }
 
-  /** The same, whose own clock says that the message came at that moment. */
+  /** A standby whose own clock says that the last message came at that moment. */
   public static ServerState standbyOf(String upstream, Duration lastMessageAge, Instant messageAt) {
     HostPort from = Scene.replicationAddress(upstream);
     Receiver receiver =
@@ -71,22 +71,20 @@ public final class Servers {
     return state(true, replayed, null, List.of(), false, VERSION);
   }
 
-  /** The same, whose receiver reports under that name. */
+  /** That state with a receiver that reports under that name. */
   public static ServerState reporting(@Nullable String name, ServerState state) {
     return told(state, name, state.senders(), state.recovery(), null);
   }
 
-  /** The same, and those stream from it. */
   public static ServerState sending(ServerState state, Sender... senders) {
     return told(state, state.receiverName(), List.of(senders), state.recovery(), null);
   }
 
-  /** The same with its recovery at that point. */
   public static ServerState recovering(ServerState state, Recovery recovery) {
     return told(state, state.receiverName(), state.senders(), recovery, null);
   }
 
-  /** The same, where the commits of those wait for no standby. */
+  /** That state where the commits of those owners wait for no standby. */
   public static ServerState exempting(ServerState state, String... owners) {
     return told(state, null, state.senders(), null, List.of(owners));
   }

@@ -50,7 +50,7 @@ final class Stage implements AutoCloseable {
     return with(List.of(spec), observers);
   }
 
-  /** The same with a guard of the program missing. */
+  /** A stage on which a guard of the program is missing. */
   static Stage with(ClusterSpec spec, int observers, Sabotage sabotage) {
     return with(List.of(spec), observers, sabotage);
   }

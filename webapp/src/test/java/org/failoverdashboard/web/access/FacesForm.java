@@ -42,7 +42,6 @@ record FacesForm(String path, Map<String, String> fields) {
     return new FacesForm(form.attr("action"), fields);
   }
 
-  /** The same with something else in a field. */
   FacesForm with(String field, String value) {
     Map<String, String> changed = new HashMap<>(fields);
     changed.put(field, value);

@@ -108,7 +108,7 @@ final class MicroProfileJwtIT {
     return browser.cookie(Browser.ACCESS);
   }
 
-  /** The same, but for the role that its owner would like to have. */
+  /** That token with the role that its owner would like to have. */
   private static String promoted(String token) throws IOException {
     String[] parts = token.split("\\.");
     ObjectNode claims = (ObjectNode) JSON.readTree(Base64.getUrlDecoder().decode(parts[1]));

@@ -81,7 +81,7 @@ record Visitor(String name, URI base, @Nullable String authorization) {
         .POST(BodyPublishers.ofString(form.encoded()));
   }
 
-  /** The same one by the token that the sign-in page gives. */
+  /** This visitor with the token that the sign-in page gives. */
   Visitor signedIn(String password) throws IOException, InterruptedException {
     Visitor nobody = nobody(base);
     FacesForm form = FacesForm.of(nobody.page("/login.xhtml").body());

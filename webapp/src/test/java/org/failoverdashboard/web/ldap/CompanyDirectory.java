@@ -210,7 +210,7 @@ public final class CompanyDirectory implements AutoCloseable {
     return environment;
   }
 
-  /** The same over TLS from the beginning, trusting that authority. */
+  /** The settings for this directory over TLS from the beginning, trusting that authority. */
   Map<String, String> environment(CertificateAuthority trusted) {
     Map<String, String> environment = environment();
     environment.put("FAILOVER_LDAP_URL", "ldaps://localhost:" + server.getListenPort(TLS));

@@ -130,7 +130,7 @@ class PacerTest {
     pacer.due(nanos);
   }
 
-  /** The same cluster with its primary at that position of the log. */
+  /** The cluster with its primary at that position of the log. */
   private static ClusterView at(long position) {
     return orders(
         1,

@@ -53,7 +53,7 @@ final class DashboardIT extends OneReaderOfFaults {
     assertThat(reader.errors()).isEmpty();
   }
 
-  /** The same page in a tab that nobody looks at: browsers draw nothing there. */
+  /** The overview in a tab that nobody looks at: browsers draw nothing there. */
   private Page behind() {
     Page behind = page.context().newPage();
     behind.addInitScript("window.requestAnimationFrame = () => 0");

@@ -29,8 +29,8 @@ public interface Identities {
   Optional<Identity> current(String name, long stamp);
 
   /**
-   * The same one with the rights of now; empty when they may not sign in any more, were signed out,
-   * or what they proved it with counts no more.
+   * That identity with the rights of now; empty when they may not sign in any more, were signed
+   * out, or what they proved it with counts no more.
    */
   Optional<Identity> still(Identity who);
 

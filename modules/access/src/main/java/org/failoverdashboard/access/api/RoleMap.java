@@ -81,8 +81,8 @@ public record RoleMap(Map<String, List<Grant>> byGroup) {
   }
 
   /**
-   * The same with the names of groups spelled another way, for whoever takes names for the same
-   * that are written differently.
+   * A copy with the names of groups spelled another way, for whoever takes names for the same that
+   * are written differently.
    */
   public RoleMap spelled(UnaryOperator<String> spelling) {
     Map<String, List<Grant>> spelled = new LinkedHashMap<>();

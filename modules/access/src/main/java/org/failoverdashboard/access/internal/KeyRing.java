@@ -54,7 +54,9 @@ final class KeyRing {
     return holder;
   }
 
-  /** The same key with the rights of now, while the secret that it was proved with counts. */
+  /**
+   * That key's identity with the rights of now, while the secret that it was proved with counts.
+   */
   Optional<Identity> still(Identity who) {
     Instant now = time.now();
     return byPrefix.values().stream()

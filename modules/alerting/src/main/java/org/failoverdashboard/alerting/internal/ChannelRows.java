@@ -144,7 +144,10 @@ final class ChannelRows {
     }
   }
 
-  /** The same for whoever sends nothing there now: others may be able to open it. */
+  /**
+   * Where a channel leads; empty where its secret cannot be opened here. That is not recorded as
+   * its trouble: others may be able to open it.
+   */
   Optional<ChannelTarget> readableHere(Connection connection, Channel channel) throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));

@@ -452,7 +452,6 @@ class AlertTableTest {
     return new Finding(check, severity, node, "It is " + check + ".", "Mend it.", null);
   }
 
-  /** The same of another kind, and with that loss. */
   private static Incident as(Incident.Kind kind, @Nullable Long lost, Incident incident) {
     return new Incident(
         incident.id(),

@@ -116,7 +116,7 @@ public final class Fleets {
     return answering(node(cluster, number, region, NodeState.MAINTENANCE, null), null);
   }
 
-  /** The same had its last probe taken so long; null when it did not answer. */
+  /** That node had its last probe taken so long; null when it did not answer. */
   static NodeView answering(NodeView node, @Nullable Duration roundTrip) {
     return new NodeView(
         node.id(),

@@ -157,7 +157,7 @@ public final class FailoverBench {
     return withPolicy(inventory, policy);
   }
 
-  /** The same inventory with that policy for every cluster. */
+  /** A copy with that policy for every cluster. */
   static InventoryForm withPolicy(InventoryForm inventory, PolicyForm policy) {
     List<ClusterForm> clusters = inventory.clusters() == null ? List.of() : inventory.clusters();
     return new InventoryForm(

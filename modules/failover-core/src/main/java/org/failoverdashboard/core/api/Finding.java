@@ -54,7 +54,7 @@ public record Finding(
     }
   }
 
-  /** The same finding whatever its figures are by now. */
+  /** Whether it is the same finding, whatever its figures are by now. */
   public boolean sameAs(Finding other) {
     return check.equals(other.check) && Objects.equals(node, other.node);
   }

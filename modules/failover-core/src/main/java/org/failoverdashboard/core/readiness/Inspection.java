@@ -139,7 +139,10 @@ public record Inspection(
     REPLICATION_RULE,
     /** A host from which clients are signed in to a primary. */
     CLIENT,
-    /** The same as {@link #REPLICATION_RULE} about everybody else than the program. */
+    /**
+     * A line of its pg_hba.conf about everybody else than the program, in the form of {@link
+     * #REPLICATION_RULE}.
+     */
     CLIENT_RULE,
     /**
      * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut

@@ -234,7 +234,7 @@ class SuccessionTest {
     assertThat(Succession.usurper(seen).map(node -> node.node().name())).contains("beta");
   }
 
-  /** The same after one more look, which finds what the last one did. */
+  /** What is seen after one more look at that node, which finds what the last one did. */
   private static ClusterObservations again(
       ClusterObservations seen, TestCluster cluster, String node) {
     return cluster.observations().node(cluster.node(node).id()).stream()

@@ -637,7 +637,10 @@ class ResumptionTest {
     assertThat(room.records.log).contains("abandoned");
   }
 
-  /** The same, and the target died before the control database was back. */
+  /**
+   * The promotion was recorded and never came; the target died before the control database was
+   * back.
+   */
   @Test
   void aPrimaryThatHasItsWritersBackIsNotFencedForATargetThatIsAway() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("gamma");

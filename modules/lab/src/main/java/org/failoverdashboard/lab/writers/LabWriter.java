@@ -113,7 +113,7 @@ public final class LabWriter implements AutoCloseable {
     }
   }
 
-  /** The same seat after a commit, null after a failure. */
+  /** Returns the seat after a commit, null after a failure. */
   private @Nullable WriterSeat write(WriterSeat seat) throws InterruptedException {
     long next = time.nanoTime() + interval.toNanos();
     long row = id++;

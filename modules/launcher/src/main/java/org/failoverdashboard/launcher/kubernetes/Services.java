@@ -171,7 +171,7 @@ public final class Services {
     }
   }
 
-  /** The same one for everybody who asks. */
+  /** Of a host's addresses the one that everybody who asks chooses. */
   private static InetAddress address(String host) throws IOException {
     return Stream.of(InetAddress.getAllByName(host))
         .min(Comparator.comparing(InetAddress::getHostAddress))

@@ -138,7 +138,7 @@ final class Monitors implements LiveState, ClusterWatches {
     warm(replaceable());
   }
 
-  /** The same for those whose turn it is. */
+  /** Uses control connections ahead of need, of the nodes whose turn it is. */
   void warm(Turns turns) {
     warm(turns.next(replaceable(), Node::id));
   }

@@ -69,13 +69,12 @@ final class NodeConnector {
     return heeding(connect(node, credentials(node).database(), SHORTEST, Map.of()));
   }
 
-  /** The same in another database. */
   Connection openIn(String database, Node node) throws SQLException {
     return heeding(connect(node, database, SHORTEST, Map.of()));
   }
 
   /**
-   * The same as whoever streams: the server gives it the place of a WAL sender. With a database it
+   * Connects as whoever streams: the server gives it the place of a WAL sender. With a database it
    * is let in by the same line of pg_hba.conf as any other (PostgreSQL manual, 20.1).
    */
   Connection openAsReceiver(Node node) throws SQLException {
@@ -92,7 +91,7 @@ final class NodeConnector {
             SessionSettings.OPTIONS + NOTICED_SOON));
   }
 
-  /** The same ahead of need, with patience for a server that is busy. */
+  /** Connects ahead of need, with patience for a server that is busy. */
   Connection openCalmly(Node node) throws SQLException {
     return heeding(connect(node, credentials(node).database(), CALM, Map.of()));
   }

@@ -104,7 +104,7 @@ final class ProbeStatement {
 
   private ProbeStatement() {}
 
-  /** The same with it. */
+  /** Asks a primary also whose commits are exempt from waiting for a standby. */
   static String ofAPrimaryWithExempt(int versionNumber) {
     return ofAPrimary(ServerSettings.exempt(versionNumber));
   }

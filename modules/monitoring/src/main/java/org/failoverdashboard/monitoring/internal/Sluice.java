@@ -26,7 +26,7 @@ final class Sluice {
     return places.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** The same without waiting. */
+  /** Takes a place if one is free now; it is to be given back by {@link #leave}. */
   boolean enterNow() {
     return places.tryAcquire();
   }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.failoverdashboard.lab.LabSpec;
 
-/** The same before PostgreSQL 16, whose receivers count from the last message. */
+/** A silent primary before PostgreSQL 16, whose receivers count from the last message. */
 class SilentOlderPrimaryIT extends SilentPrimaryIT {
   private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
 

@@ -74,7 +74,7 @@ public record DeclaredCluster(
     return form(PolicyForm.of(policy), paused, nodes.stream().map(DeclaredNode::toForm).toList());
   }
 
-  /** The same with another policy or pause; without a list of nodes they stay as they are. */
+  /** Its form with another policy or pause; without a list of nodes they stay as they are. */
   ClusterForm form(PolicyForm otherPolicy, boolean otherPaused, @Nullable List<NodeForm> named) {
     return new ClusterForm(
         name, otherPolicy, otherPaused, tags, patroni == null ? null : patroni.shown(), named);

@@ -75,7 +75,7 @@ public record Draft(
     return old.map(node -> !node.isReachedLike(place.node())).orElse(true);
   }
 
-  /** The same, with every cluster of the outcome replaced by what {@code settle} makes of it. */
+  /** A copy with every cluster of the outcome replaced by what {@code settle} makes of it. */
   public Draft settled(UnaryOperator<DeclaredCluster> settle) {
     List<DeclaredCluster> clusters = after.clusters().stream().map(settle).toList();
     return new Draft(before, new DeclaredInventory(after.regions(), clusters), paths, root);

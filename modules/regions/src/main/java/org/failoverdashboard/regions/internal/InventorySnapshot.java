@@ -64,7 +64,7 @@ record InventorySnapshot(
     return !same && !patroni.containsKey(known.id());
   }
 
-  /** The same with these clusters as they are given. */
+  /** A copy in which these clusters replace those of their ids. */
   InventorySnapshot with(List<Cluster> others) {
     Map<ClusterId, Cluster> given =
         others.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));
@@ -75,7 +75,7 @@ record InventorySnapshot(
         patroni);
   }
 
-  /** The same, but no cluster falls back to a term older than {@code known} has. */
+  /** A copy in which no cluster falls back to a term older than {@code known} has. */
   InventorySnapshot withTermsOf(InventorySnapshot known) {
     Map<ClusterId, Cluster> older =
         known.clusters.stream().collect(Collectors.toMap(Cluster::id, Function.identity()));

@@ -52,7 +52,7 @@ public final class JdbcLedger implements Records {
           """
               .formatted(ElectorateRow.COLUMNS, ElectorateRow.PARAMETERS);
 
-  /** The same of one that is gone, unless the cluster has gone on without it. */
+  /** Records a claim again whose row is gone, unless the cluster has gone on without it. */
   private static final String CLAIM_AGAIN =
       LeasedStatements.HELD
           + """

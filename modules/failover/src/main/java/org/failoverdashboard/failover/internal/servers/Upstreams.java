@@ -68,8 +68,8 @@ final class Upstreams {
   private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
 
   /**
-   * The same with what no session sees change, and a server takes milliseconds to tell. The command
-   * line goes before {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
+   * {@link #UPSTREAM} with what no session sees change, and a server takes milliseconds to tell.
+   * The command line goes before {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
    */
   private static final String FIRST_UPSTREAM =
       """

@@ -46,19 +46,19 @@ public record ClusterObservations(
     this(cluster, nodes, null, Set.of(), false);
   }
 
-  /** The same once a node was seen to take the published primary's place; null when none does. */
+  /** With the node that was seen to take the published primary's place; null when none does. */
   public ClusterObservations succeeded(@Nullable NodeId by) {
     return Objects.equals(successor, by)
         ? this
         : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere);
   }
 
-  /** The same, where the records say who was a primary before. */
+  /** With those that were primaries before, as the records say. */
   public ClusterObservations replacing(Set<NodeId> primaries) {
     return new ClusterObservations(cluster, nodes, successor, primaries, ledElsewhere);
   }
 
-  /** The same, where it is known who decides. */
+  /** With whether others than this installation decide who the primary is. */
   public ClusterObservations ledByOthers(boolean is) {
     return new ClusterObservations(cluster, nodes, successor, replaced, is);
   }
@@ -192,7 +192,6 @@ public record ClusterObservations(
     return since ? own.max(confirmedBy(standby)) : own;
   }
 
-  /** The same after one more observation of one of its nodes. */
   public ClusterObservations after(Observation observation) {
     boolean primaryWrites =
         observation.node().equals(cluster.primary())
@@ -208,7 +207,7 @@ public record ClusterObservations(
     });
   }
 
-  /** The same after a small write was tried on one of its nodes. */
+  /** After a small write was tried on one of its nodes. */
   public ClusterObservations checked(NodeId id, @Nullable WriteCheck check) {
     return each(seen -> seen.node().id().equals(id) ? seen.checked(check) : seen);
   }
@@ -231,12 +230,12 @@ public record ClusterObservations(
         .isPresent();
   }
 
-  /** The same after somebody saw a standby stream from that address. */
+  /** After somebody saw a standby stream from that address. */
   public ClusterObservations streams(NodeId id, HostPort from, long atNanos) {
     return each(seen -> seen.node().id().equals(id) ? seen.streams(from, atNanos) : seen);
   }
 
-  /** The same once the history of a node's timeline was read. */
+  /** After the history of a node's timeline was read. */
   public ClusterObservations told(NodeId id, TimelineHistory history) {
     return each(seen -> seen.node().id().equals(id) ? seen.told(history) : seen);
   }
@@ -265,7 +264,7 @@ public record ClusterObservations(
         .map(state -> new Lineage(later.history().until(state.timeline()), state.position()));
   }
 
-  /** The same under a changed inventory: nodes that stay keep what was seen of them. */
+  /** Under a changed inventory: nodes that stay keep what was seen of them. */
   public ClusterObservations with(Cluster changed) {
     return new ClusterObservations(
         changed,

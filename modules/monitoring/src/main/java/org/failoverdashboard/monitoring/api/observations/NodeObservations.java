@@ -127,7 +127,6 @@ public record NodeObservations(
     return lastHeard != null && lastHeard.atNanos() - nanos >= 0;
   }
 
-  /** The same after one more observation. */
   public NodeObservations after(Observation observation) {
     if (observation.result() instanceof ProbeResult.Answered answered) {
       ServerState state = answered.state();
@@ -163,7 +162,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The same had the node gone at that moment: what it said before is still known. */
+  /** As if the node had gone at that moment: what it said before is still known. */
   public NodeObservations lost(long atNanos) {
     return new NodeObservations(
         node,
@@ -180,7 +179,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The same where the newest answer is out of date: the next one says how it is. */
+  /** With the newest answer out of date: the next one says how it is. */
   NodeObservations awaited() {
     return new NodeObservations(
         node,
@@ -197,7 +196,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The same after the published primary was seen taking writes. */
+  /** After the published primary was seen taking writes. */
   NodeObservations beside(Observation primary) {
     if (rise == null) {
       return this;
@@ -243,7 +242,7 @@ public record NodeObservations(
         : Optional.of(lastAnswer.here(since));
   }
 
-  /** The same of a node whose place in the inventory changed. */
+  /** After the node's place in the inventory changed. */
   public NodeObservations with(Node changed) {
     return new NodeObservations(
         changed,
@@ -353,7 +352,7 @@ public record NodeObservations(
     return lastStreamingNanos != null && lastStreamingNanos - nanos >= 0;
   }
 
-  /** The same after somebody saw it stream from that address. */
+  /** After somebody saw it stream from that address. */
   NodeObservations streams(HostPort from, long atNanos) {
     return new NodeObservations(
         node,
@@ -370,7 +369,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The same after another small write was tried on it. */
+  /** After another small write was tried on it. */
   NodeObservations checked(@Nullable WriteCheck check) {
     return new NodeObservations(
         node,
@@ -387,7 +386,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The same once the history of its timeline was read. */
+  /** After the history of its timeline was read. */
   NodeObservations told(TimelineHistory read) {
     return new NodeObservations(
         node,

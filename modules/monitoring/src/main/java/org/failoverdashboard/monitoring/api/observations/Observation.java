@@ -36,7 +36,7 @@ public record Observation(
         .orElse(moment);
   }
 
-  /** The same with another answer. */
+  /** A copy with another answer. */
   Observation answering(ServerState state) {
     return new Observation(node, observer, at, atNanos, new ProbeResult.Answered(state));
   }

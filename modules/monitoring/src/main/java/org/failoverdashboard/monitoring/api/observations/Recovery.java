@@ -112,7 +112,7 @@ public record Recovery(boolean complete, Lsn held, @Nullable String heldUpBy) {
     return heldUpBy != null && heldUpBy.startsWith(BY_DELAY);
   }
 
-  /** The same of one that once held that much of the same timeline. */
+  /** Given that the server once held that much of the same timeline. */
   Recovery having(Lsn before) {
     return new Recovery(complete, held.max(before), heldUpBy);
   }

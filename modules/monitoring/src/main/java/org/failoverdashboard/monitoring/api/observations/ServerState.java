@@ -87,7 +87,7 @@ public record ServerState(
   }
 
   /**
-   * The same, completed by what it said before.
+   * This state, completed by what the server said before.
    *
    * <p>A standby without a receiver may tell the timeline of its last restart point only: as long
    * as it runs it never goes back to an earlier one. What it held once it still holds, unless it
@@ -111,7 +111,7 @@ public record ServerState(
         waitsSince(before));
   }
 
-  /** The same of a server that was never seen before: its commits may wait only since a moment. */
+  /** This state as a server's first: its commits may wait only since a moment. */
   ServerState first() {
     return with(timeline, receiverName, recovery, exempt, waitsSince(null));
   }

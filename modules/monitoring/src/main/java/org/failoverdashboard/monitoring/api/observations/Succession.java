@@ -61,7 +61,7 @@ public final class Succession {
     return successors.size() == 1 ? Optional.of(successors.getFirst()) : Optional.empty();
   }
 
-  /** The same, with that node kept in mind. */
+  /** These observations with the primary's successor, if there is one, kept in mind. */
   public static ClusterObservations kept(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
     return seen.succeeded(of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));

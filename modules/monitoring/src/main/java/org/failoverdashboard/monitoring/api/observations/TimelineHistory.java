@@ -28,7 +28,7 @@ public record TimelineHistory(int timeline, List<Ended> ended, @Nullable Instant
     this(timeline, ended, null);
   }
 
-  /** The same, whose file was written at that moment. */
+  /** With the moment at which its file was written. */
   public TimelineHistory since(@Nullable Instant written) {
     return new TimelineHistory(timeline, ended, written);
   }

@@ -13,7 +13,7 @@ public record Writes(@Nullable WriteCheck check, @Nullable Long waitingSinceNano
   /** Nothing is known. */
   public static final Writes UNKNOWN = new Writes(null, null);
 
-  /** The same after the server answered. */
+  /** After the server answered. */
   Writes after(Observation observation, ServerState state) {
     if (!state.commitsLackStandbys()) {
       return new Writes(check, null);
@@ -21,7 +21,7 @@ public record Writes(@Nullable WriteCheck check, @Nullable Long waitingSinceNano
     return waitingSinceNanos == null ? new Writes(check, observation.atNanos()) : this;
   }
 
-  /** The same after another small write. */
+  /** After another small write. */
   Writes checked(@Nullable WriteCheck latest) {
     return new Writes(latest, waitingSinceNanos);
   }

@@ -137,7 +137,7 @@ public final class ServerSettings {
     return exempt.stream().filter(owner -> !owner.endsWith(WRITTEN)).toList();
   }
 
-  /** The same owner as {@code ALTER} names it. */
+  /** An exempt owner's name as {@code ALTER} takes it. */
   public static String nameOf(String exempt) {
     return exempt.endsWith(WRITTEN)
         ? exempt.substring(0, exempt.length() - WRITTEN.length())

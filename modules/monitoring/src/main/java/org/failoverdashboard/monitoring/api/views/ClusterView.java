@@ -52,7 +52,6 @@ public record ClusterView(
     this(id, name, term, primary, diagnosis, paused, tags, nodes, since, null, null);
   }
 
-  /** The same with these nodes. */
   public ClusterView with(List<NodeView> others) {
     return new ClusterView(
         id, name, term, primary, diagnosis, paused, tags, others, since, successor, claimant);

@@ -68,7 +68,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     return new RedisLiveStore(RedisClient.of(RedisUrl.parse(url)), watches, threads, time);
   }
 
-  /** The same over TLS, trusting who signs by that file (PEM) where one is given. */
+  /**
+   * Shares through that Redis; over TLS it trusts who signs by that file (PEM), if one is given.
+   */
   static RedisLiveStore at(
       String url,
       Optional<Path> authorities,

@@ -45,7 +45,7 @@ final class LabNetwork {
     return labName(cluster, node).isPresent();
   }
 
-  /** The same places, each told whether it happens for real. */
+  /** These places, each told whether it happens for real. */
   List<Place> told(List<Place> places) {
     return places.stream()
         .map(it ->

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public record InventoryForm(
     @Nullable List<RegionForm> regions, @Nullable List<ClusterForm> clusters) {
 
-  /** The same with only the clusters and regions whose names are wanted. */
+  /** A copy with only the clusters and regions whose names are wanted. */
   public InventoryForm only(Predicate<String> clusterWanted, Predicate<String> regionWanted) {
     return new InventoryForm(
         regions == null

@@ -43,7 +43,6 @@ public record NodeForm(
     @Nullable String passwordReference,
     @Nullable Boolean passwordStored) {
 
-  /** The same without the password, to be shown. */
   public NodeForm withoutPassword() {
     return new NodeForm(
         name,

@@ -58,7 +58,7 @@ public record DomainEvent(
     this(id, stream, type, at, actor, incident, reason, payload, null);
   }
 
-  /** The same as a part of a request, unless it belongs to an order or an incident. */
+  /** This event as a part of a request, unless it belongs to an order or an incident. */
   public DomainEvent in(@Nullable UUID thatRequest) {
     return correlation() == null
         ? new DomainEvent(id, stream, type, at, actor, incident, reason, payload, thatRequest)

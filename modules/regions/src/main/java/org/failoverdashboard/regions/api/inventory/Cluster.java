@@ -57,22 +57,20 @@ public record Cluster(
     this(id, name, policy, nodes, term, primary, paused, null, List.of(), version);
   }
 
-  /** The same in another term. */
+  /** This cluster in another term. */
   public Cluster in(long other, @Nullable NodeId leader) {
     return new Cluster(id, name, policy, nodes, other, leader, paused, pausedBy, tags, version);
   }
 
-  /** The same with another policy. */
   public Cluster with(Policy other) {
     return new Cluster(id, name, other, nodes, term, primary, paused, pausedBy, tags, version);
   }
 
-  /** The same with its nodes in another state. */
   public Cluster with(List<Node> others) {
     return new Cluster(id, name, policy, others, term, primary, paused, pausedBy, tags, version);
   }
 
-  /** The same with these nodes in maintenance, too. */
+  /** This cluster with these nodes in maintenance, too. */
   public Cluster maintaining(Set<NodeId> more) {
     return with(
         nodes.stream()
@@ -80,7 +78,7 @@ public record Cluster(
             .toList());
   }
 
-  /** The same while exactly these regions are closed: nothing there may be promoted. */
+  /** This cluster while exactly these regions are closed: nothing there may be promoted. */
   public Cluster closing(Set<String> regions) {
     if (nodes.stream().noneMatch(node -> changes(node, regions))) {
       return this;

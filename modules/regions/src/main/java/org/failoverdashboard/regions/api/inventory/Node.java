@@ -40,13 +40,12 @@ public record Node(
     this(id, name, region, address, replicationAddress, promotion, priority, maintenance, null);
   }
 
-  /** The same with another promotion. */
   public Node with(Promotion other) {
     return new Node(
         id, name, region, address, replicationAddress, other, priority, maintenance, maintainedBy);
   }
 
-  /** The same in maintenance, with whoever works on it already, or out of it. */
+  /** This node in maintenance, with whoever works on it already, or out of it. */
   public Node maintained(boolean is) {
     HandsOff by = is ? maintainedBy : null;
     return new Node(id, name, region, address, replicationAddress, promotion, priority, is, by);

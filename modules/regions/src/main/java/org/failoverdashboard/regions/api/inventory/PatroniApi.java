@@ -55,7 +55,7 @@ public record PatroniApi(
             address.group(3)));
   }
 
-  /** The same with another password. */
+  /** A copy with another password. */
   public PatroniApi with(@Nullable String other) {
     return new PatroniApi(tls, port, user, other);
   }
@@ -65,7 +65,7 @@ public record PatroniApi(
     return String.join(" ", hosts) + "\n" + password;
   }
 
-  /** The same with what {@link #secret} made. */
+  /** A copy with the hosts and the password out of what {@link #secret} made. */
   public PatroniApi opened(String secret) {
     int end = secret.indexOf('\n');
     List<String> hosts = List.of(secret.substring(0, end).split(" "));

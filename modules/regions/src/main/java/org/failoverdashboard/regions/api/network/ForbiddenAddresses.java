@@ -29,7 +29,7 @@ public final class ForbiddenAddresses {
     }
   }
 
-  /** The same of a host that has these addresses. */
+  /** Why a host with these addresses is refused, a sentence; empty when it is not. */
   public static Optional<String> refusal(String host, InetAddress... addresses) {
     return Stream.of(addresses).anyMatch(ForbiddenAddresses::holds)
         ? Optional.of(

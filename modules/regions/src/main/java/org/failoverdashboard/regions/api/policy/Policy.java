@@ -76,7 +76,7 @@ public record Policy(
     return Duration.ofMinutes(approvalMinutes);
   }
 
-  /** The same but for one field, given as documents give it. */
+  /** A copy with one field changed, given as documents give it. */
   public Policy with(PolicyField field, Object value) {
     return field.in(this, value);
   }

@@ -45,7 +45,7 @@ public record PolicyForm(
     return PolicyField.form(policy);
   }
 
-  /** The same but for one field; null leaves it out. */
+  /** A copy with one field changed; null leaves it out. */
   public PolicyForm with(PolicyField field, @Nullable Object value) {
     return field.in(this, value);
   }

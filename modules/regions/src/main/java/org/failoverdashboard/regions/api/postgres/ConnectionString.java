@@ -94,8 +94,8 @@ public final class ConnectionString {
   }
 
   /**
-   * The same towards one primary. Only that one: of several, a standby could choose an old primary
-   * that came back, and confirm its commits.
+   * A copy that leads to one primary. Only that one: of several, a standby could choose an old
+   * primary that came back, and confirm its commits.
    *
    * <p>What is not named here, libpq takes from the file of a service, and an address goes before a
    * host. An empty one is named, and none (fe-connect.c, {@code parseServiceFile} and {@code
@@ -117,8 +117,8 @@ public final class ConnectionString {
   }
 
   /**
-   * The same text where it leads to that primary, or cannot be read; otherwise one that does, as by
-   * {@link #to}.
+   * The text unchanged where it leads to that primary, or cannot be read; otherwise one that does,
+   * as by {@link #to}.
    */
   public static String leading(String text, HostPort primary) {
     try {
@@ -129,7 +129,7 @@ public final class ConnectionString {
     }
   }
 
-  /** The same under that name: by it a primary knows its standbys. */
+  /** A copy under that name: by it a primary knows its standbys. */
   public ConnectionString as(String applicationName) {
     Map<String, String> changed = new LinkedHashMap<>(values);
     changed.put("application_name", applicationName);

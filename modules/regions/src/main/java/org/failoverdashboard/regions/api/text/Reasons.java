@@ -33,7 +33,7 @@ public final class Reasons {
   }
 
   /**
-   * The same without the space around it.
+   * The given reason without the space around it.
    *
    * @throws InvalidInputException when it is missing or too long
    */

@@ -29,7 +29,7 @@ public final class Turns {
   }
 
   /**
-   * The same.
+   * Those whose turn it is now; the next call is the next turn.
    *
    * @param id what stays the same of one from turn to turn
    */

@@ -65,7 +65,7 @@ public final class NodePasswords {
     return isStored(node.value(), access.encrypted(), password);
   }
 
-  /** The same of what is stored for the thing of that id. */
+  /** Whether exactly this password is what is sealed for that id; false if it cannot be opened. */
   public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
     try {
       return sealed != null && sealer.open(context, sealed).equals(password);
