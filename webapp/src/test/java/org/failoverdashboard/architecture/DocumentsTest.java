@@ -117,9 +117,7 @@ class DocumentsTest {
 
   @Test
   void everySettingThatAnExampleGivesIsThere() throws IOException {
-    String known =
-        Files.readString(ROOT.resolve("docs/settings.md"))
-            + Files.readString(ROOT.resolve("docs/sign-in.md"));
+    String known = Files.readString(ROOT.resolve("docs/settings.md"));
     List<String> unknown = new ArrayList<>();
     int settings = 0;
     for (Path page : pages()) {
