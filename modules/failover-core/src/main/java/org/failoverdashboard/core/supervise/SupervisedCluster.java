@@ -49,6 +49,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Who hesitates still looks, and tells what it sees. One thread calls all but what says
  * otherwise.
+ *
+ * <p>What only one class reads stays there: {@link Resumption} keeps the failover that waits to be
+ * carried on and how long its witnesses were asked, {@link Corrections} since when a switchover has
+ * left the primary without writers, {@link ClusterSupervisor} when to look, ask and reattach again.
  */
 public final class SupervisedCluster {
   /** A suspicion that has lasted so long is told as an incident; a hiccup is not. */
