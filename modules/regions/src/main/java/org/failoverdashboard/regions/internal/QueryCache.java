@@ -2,11 +2,13 @@ package org.failoverdashboard.regions.internal;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.edits.QueryCounts;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -19,6 +21,7 @@ import org.failoverdashboard.regions.api.time.Time;
  * When that has passed, one who asks reads again, and the others are answered with what is known
  * until that one is done: were all of them to wait, they would take every thread of the server.
  */
+@OneInstance
 final class QueryCache implements QueryCounts {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(5);
   private static final int MOST = 64;
@@ -41,6 +44,7 @@ final class QueryCache implements QueryCounts {
   private final LongAdder renewals = new LongAdder();
   private final Cache<Key, Answer> answers;
 
+  @Inject
   QueryCache(Time time) {
     this.time = time;
     this.answers =

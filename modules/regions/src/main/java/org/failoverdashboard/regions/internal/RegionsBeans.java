@@ -4,14 +4,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.inject.Produces;
-import jakarta.enterprise.inject.Typed;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
-import org.failoverdashboard.regions.api.edits.QueryCounts;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.network.ServerTls;
@@ -61,13 +59,6 @@ class RegionsBeans {
         passwords,
         ServerTls.of("FAILOVER_NODES", tls, authorities),
         () -> changed.fire(new InventoryChanged()));
-  }
-
-  @Produces
-  @Singleton
-  @Typed({QueryCache.class, QueryCounts.class})
-  QueryCache queries(Time time) {
-    return new QueryCache(time);
   }
 
   void changed(@Observes InventoryChanged changed, QueryCache cache) {
