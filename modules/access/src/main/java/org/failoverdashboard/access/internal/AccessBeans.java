@@ -41,12 +41,6 @@ class AccessBeans {
 
   @Produces
   @Singleton
-  KeyRing keys(Time time) {
-    return new KeyRing(time);
-  }
-
-  @Produces
-  @Singleton
   @Typed({Directory.class, Identities.class})
   Directory directory(
       @ConfigProperty(name = "failover.admin.password") Optional<String> password,

@@ -1,5 +1,6 @@
 package org.failoverdashboard.access.internal;
 
+import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -12,14 +13,17 @@ import org.failoverdashboard.access.api.ApiKey;
 import org.failoverdashboard.access.api.Identity;
 import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.access.domain.KeySecret;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** The keys of programs as last read from the control database, and which were used since. */
+@OneInstance
 final class KeyRing {
   private final Time time;
   private final Map<UUID, Instant> used = new ConcurrentHashMap<>();
   private volatile Map<String, KeyAccount> byPrefix = Map.of();
 
+  @Inject
   KeyRing(Time time) {
     this.time = time;
   }
