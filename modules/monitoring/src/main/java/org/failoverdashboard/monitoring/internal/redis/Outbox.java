@@ -10,6 +10,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ final class Outbox {
    * thousand nodes that are probed every second would otherwise take a thousand writes a second for
    * numbers that nobody elsewhere looks at.
    */
+  @OneInstance
   static final class News {
     private record Told(
         long term,

@@ -65,12 +65,6 @@ class RedisBeans {
         time);
   }
 
-  @Produces
-  @Singleton
-  News news() {
-    return new News();
-  }
-
   static void changed(@Observes ClusterViewChanged changed, RedisLiveStore store, News news) {
     if (news.in(changed.view())) {
       store.share(changed.view());
