@@ -21,13 +21,11 @@ import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.Durability;
 import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.api.events.RecordedEvent;
-import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.history.api.incidents.IncidentNotes;
 import org.failoverdashboard.history.api.incidents.IncidentReports;
 import org.failoverdashboard.history.api.incidents.Incidents;
-import org.failoverdashboard.history.api.incidents.Reliabilities;
 import org.failoverdashboard.history.api.incidents.ReportSource;
 import org.failoverdashboard.history.api.past.Past;
 import org.failoverdashboard.history.api.past.Redecisions;
@@ -42,12 +40,9 @@ import org.failoverdashboard.history.internal.events.EventQueue;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.history.internal.events.EventWriter;
-import org.failoverdashboard.history.internal.events.JdbcEventStore;
 import org.failoverdashboard.history.internal.events.RecentHistory;
 import org.failoverdashboard.history.internal.events.StoreFollower;
-import org.failoverdashboard.history.internal.events.StoredSubscriptions;
 import org.failoverdashboard.history.internal.incidents.RecordedNotes;
-import org.failoverdashboard.history.internal.incidents.StoredReliabilities;
 import org.failoverdashboard.history.internal.incidents.StoredReports;
 import org.failoverdashboard.history.internal.past.PastNumbers;
 import org.failoverdashboard.history.internal.past.ReadPermits;
@@ -55,19 +50,15 @@ import org.failoverdashboard.history.internal.past.StoredPast;
 import org.failoverdashboard.history.internal.past.StoredRedecisions;
 import org.failoverdashboard.history.internal.past.ViewReader;
 import org.failoverdashboard.history.internal.past.ViewRecorder;
-import org.failoverdashboard.history.internal.retention.EventRetention;
 import org.failoverdashboard.history.internal.samples.DiskSampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleJournal;
 import org.failoverdashboard.history.internal.samples.SampleQueue;
 import org.failoverdashboard.history.internal.samples.SampleStore;
-import org.failoverdashboard.history.internal.samples.SampleUpkeep;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
-import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.CurrentRequest;
 import org.failoverdashboard.regions.api.events.DomainEvent;
-import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
@@ -98,10 +89,11 @@ class HistoryBeans {
     recorder.changed(changed.view());
   }
 
+  /** For alerting, too. Whoever reads from the replica asks for {@link ReplicaSource}. */
   @Produces
   @Singleton
-  EventReader reader() {
-    return new EventReader(control);
+  DataSource control() {
+    return control;
   }
 
   /**
@@ -141,17 +133,6 @@ class HistoryBeans {
         .orElse(Journals.NONE);
   }
 
-  /**
-   * One event takes about a kilobyte, a decision with all it was decided from some ten times that.
-   * As those get a quarter of the room, the default is some 65 MB at worst, mostly below 20 MB.
-   */
-  @Produces
-  @Singleton
-  EventQueue queue(
-      @ConfigProperty(name = "failover.history.waiting-events", defaultValue = "20000") int bound) {
-    return new EventQueue(bound);
-  }
-
   @Produces
   @Singleton
   @Typed({EventWriter.class, EventBacklog.class, Durability.class})
@@ -169,15 +150,6 @@ class HistoryBeans {
         database,
         journals.events(),
         time);
-  }
-
-  /** A sample takes about a hundred bytes: the default is some 20 MB. */
-  @Produces
-  @Singleton
-  SampleQueue sampleQueue(
-      @ConfigProperty(name = "failover.history.waiting-samples", defaultValue = "200000")
-          int bound) {
-    return new SampleQueue(bound);
   }
 
   @Produces
@@ -204,56 +176,12 @@ class HistoryBeans {
 
   @Produces
   @Singleton
-  SampleUpkeep upkeep(Incidents incidents, Levels levels, Time time) {
-    return new SampleUpkeep(control, incidents, levels, time);
-  }
-
-  @Produces
-  @Singleton
-  EventRetention retention(
-      @ConfigProperty(name = "failover.observer") String observer, Ids ids, Time time) {
-    return new EventRetention(control, observer, ids, time);
-  }
-
-  @Produces
-  @Singleton
   Charts charts(
       ReplicaSource replicaSource,
       @ConfigProperty(name = "failover.observer") String observer,
       Levels levels,
       Time time) {
     return new ChartReader(replicaSource, observer, levels, time);
-  }
-
-  @Produces
-  @Singleton
-  @Typed({EventStore.class, JdbcEventStore.class})
-  JdbcEventStore store(
-      @ConfigProperty(name = "failover.observer") String observer, Ids ids, Time time) {
-    return new JdbcEventStore(control, observer, ids, time);
-  }
-
-  @Produces
-  @Singleton
-  Subscriptions subscriptions() {
-    return new StoredSubscriptions(control);
-  }
-
-  @Produces
-  @Singleton
-  EventRecorder recorder(RecentHistory recent, EventQueue queue) {
-    return new EventRecorder(recent, queue);
-  }
-
-  @Produces
-  @Singleton
-  ViewRecorder viewRecorder(
-      EventRecorder recorder,
-      LiveState live,
-      @ConfigProperty(name = "failover.observer") String observer,
-      Ids ids,
-      Time time) {
-    return new ViewRecorder(recorder, live, observer, ids, time);
   }
 
   @Produces
@@ -314,13 +242,6 @@ class HistoryBeans {
   @Singleton
   Audit audit(ReplicaSource replicaSource) {
     return new StoredAudit(replicaSource);
-  }
-
-  @Produces
-  @Singleton
-  Reliabilities reliabilities(
-      ReplicaSource replicaSource, RecentHistory recent, Inventory inventory, Time time) {
-    return new StoredReliabilities(new EventReader(replicaSource), recent, inventory, time);
   }
 
   /** Where events and samples wait on disk while the control database is away. */

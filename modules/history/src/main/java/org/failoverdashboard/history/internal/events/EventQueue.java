@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
@@ -19,6 +22,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * end. What is only for going back in time gets no more than the first quarter of the room: there
  * is much of it just when much else happens, and a gap in it is nothing lost of what happened.
  */
+@OneInstance
 public final class EventQueue {
   private final int bound;
   private final int viewBound;
@@ -36,7 +40,13 @@ public final class EventQueue {
   /** How often somebody began to wait: who waits briefly may have left before that is noticed. */
   private long asked;
 
-  public EventQueue(int bound) {
+  /**
+   * One event takes about a kilobyte, a decision with all it was decided from some ten times that.
+   * As those get a quarter of the room, the default is some 65 MB at worst, mostly below 20 MB.
+   */
+  @Inject
+  public EventQueue(
+      @ConfigProperty(name = "failover.history.waiting-events", defaultValue = "20000") int bound) {
     this.bound = bound;
     this.viewBound = Math.ceilDiv(bound, 4);
   }

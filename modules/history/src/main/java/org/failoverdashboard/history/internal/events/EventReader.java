@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -10,11 +11,13 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the table {@code event}. */
+@OneInstance
 public final class EventReader {
   public static final String SELECT =
       """
@@ -39,6 +42,7 @@ public final class EventReader {
 
   private final DataSource control;
 
+  @Inject
   public EventReader(DataSource control) {
     this.control = control;
   }

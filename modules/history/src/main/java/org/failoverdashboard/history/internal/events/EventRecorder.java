@@ -1,6 +1,8 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import org.failoverdashboard.history.api.events.RecordedEvent;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
@@ -9,10 +11,12 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  *
  * <p>Invariant: both happen under one lock, so memory and store have the events in the same order.
  */
+@OneInstance
 public final class EventRecorder {
   private final RecentHistory recent;
   private final EventQueue queue;
 
+  @Inject
   public EventRecorder(RecentHistory recent, EventQueue queue) {
     this.recent = recent;
     this.queue = queue;

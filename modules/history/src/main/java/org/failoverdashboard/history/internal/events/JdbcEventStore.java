@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -8,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.domain.incidents.IncidentProjection;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.events.EventStore;
@@ -27,6 +30,7 @@ import org.failoverdashboard.regions.api.time.Time;
  * <p>And where whoever had to end one is gone without a record of it, or the control database was
  * restored to a moment before its end, it ended when its cluster was seen well again.
  */
+@OneInstance
 public final class JdbcEventStore implements EventStore {
   private static final String DELETED = "inventory.cluster_deleted";
 
@@ -85,7 +89,12 @@ public final class JdbcEventStore implements EventStore {
   /**
    * @param observer who says so
    */
-  public JdbcEventStore(DataSource control, String observer, Ids ids, Time time) {
+  @Inject
+  public JdbcEventStore(
+      DataSource control,
+      @ConfigProperty(name = "failover.observer") String observer,
+      Ids ids,
+      Time time) {
     this.control = control;
     this.by = Actor.observer(observer);
     this.ids = ids;

@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.events;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -9,6 +10,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
@@ -17,6 +19,7 @@ import org.failoverdashboard.regions.api.postgres.Sql;
  * <p>Invariant: the position is that of an event before which every one that was wanted is taken.
  * Positions become visible in their order, so nothing appears before it later.
  */
+@OneInstance
 public final class StoredSubscriptions implements Subscriptions {
   private static final int PAGE = 100;
 
@@ -39,6 +42,7 @@ public final class StoredSubscriptions implements Subscriptions {
   private final DataSource control;
   private final EventReader reader;
 
+  @Inject
   public StoredSubscriptions(DataSource control) {
     this.control = control;
     this.reader = new EventReader(control);

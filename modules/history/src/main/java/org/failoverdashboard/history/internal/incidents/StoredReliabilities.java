@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.incidents;
 
+import jakarta.inject.Inject;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,8 +14,10 @@ import org.failoverdashboard.history.api.incidents.Reliabilities;
 import org.failoverdashboard.history.api.incidents.Reliability;
 import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.history.domain.incidents.ReliabilityProjection;
+import org.failoverdashboard.history.internal.charts.ReplicaSource;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.history.internal.events.RecentHistory;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -22,6 +25,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Counts from the incidents of the store, and from those in memory that are not written yet. */
+@OneInstance
 public final class StoredReliabilities implements Reliabilities {
   /** Whatever began before that and has not ended is in memory. */
   private static final Duration LONGEST_INCIDENT = Duration.ofDays(7);
@@ -34,9 +38,10 @@ public final class StoredReliabilities implements Reliabilities {
   private final Inventory inventory;
   private final Time time;
 
+  @Inject
   public StoredReliabilities(
-      EventReader reader, RecentHistory recent, Inventory inventory, Time time) {
-    this.reader = reader;
+      ReplicaSource replica, RecentHistory recent, Inventory inventory, Time time) {
+    this.reader = new EventReader(replica);
     this.recent = recent;
     this.inventory = inventory;
     this.time = time;

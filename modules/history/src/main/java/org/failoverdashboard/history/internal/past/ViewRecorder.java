@@ -1,12 +1,15 @@
 package org.failoverdashboard.history.internal.past;
 
+import jakarta.inject.Inject;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.domain.past.ViewChanges;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveState;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -14,6 +17,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /** Records what this observer sees of clusters whenever that changes, to go back in time. */
+@OneInstance
 public final class ViewRecorder {
   private final ViewChanges changes;
   private final EventRecorder recorder;
@@ -22,7 +26,13 @@ public final class ViewRecorder {
   private final Ids ids;
   private final Time time;
 
-  public ViewRecorder(EventRecorder recorder, LiveState live, String observer, Ids ids, Time time) {
+  @Inject
+  public ViewRecorder(
+      EventRecorder recorder,
+      LiveState live,
+      @ConfigProperty(name = "failover.observer") String observer,
+      Ids ids,
+      Time time) {
     this.changes = new ViewChanges(time.nanoTime());
     this.recorder = recorder;
     this.live = live;

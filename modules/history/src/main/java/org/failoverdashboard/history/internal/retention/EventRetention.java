@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.retention;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.history.domain.events.RetiredEvents;
 import org.failoverdashboard.history.domain.events.StoredEvent;
@@ -21,6 +23,7 @@ import org.failoverdashboard.history.domain.past.InventoryProjection;
 import org.failoverdashboard.history.domain.past.KeptState;
 import org.failoverdashboard.history.internal.events.EventAppender;
 import org.failoverdashboard.history.internal.events.EventReader;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Ids;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: what goes, where its streams begin from then on, what it had made of the inventory,
  * and the events that tell of it are one transaction.
  */
+@OneInstance
 public final class EventRetention {
   private static final Logger LOG = System.getLogger(EventRetention.class.getName());
 
@@ -54,7 +58,12 @@ public final class EventRetention {
   /**
    * @param observer who asks
    */
-  public EventRetention(DataSource control, String observer, Ids ids, Time time) {
+  @Inject
+  public EventRetention(
+      DataSource control,
+      @ConfigProperty(name = "failover.observer") String observer,
+      Ids ids,
+      Time time) {
     this.control = control;
     this.stateReader = new StateReader(control);
     this.by = Actor.observer(observer);

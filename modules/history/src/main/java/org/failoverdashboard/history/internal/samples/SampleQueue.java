@@ -1,18 +1,22 @@
 package org.failoverdashboard.history.internal.samples;
 
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.charts.Sample;
+import org.failoverdashboard.regions.api.OneInstance;
 
 /**
  * Samples on their way to the store, in order.
  *
  * <p>Invariant: at most {@code bound} wait. When it is full the newest are not taken, and counted.
  */
+@OneInstance
 public final class SampleQueue {
   private final int bound;
   private final ReentrantLock lock = new ReentrantLock();
@@ -20,7 +24,11 @@ public final class SampleQueue {
   private final ArrayDeque<Sample> samples = new ArrayDeque<>();
   private long refused;
 
-  public SampleQueue(int bound) {
+  /** A sample takes about a hundred bytes: the default is some 20 MB. */
+  @Inject
+  public SampleQueue(
+      @ConfigProperty(name = "failover.history.waiting-samples", defaultValue = "200000")
+          int bound) {
     this.bound = bound;
   }
 

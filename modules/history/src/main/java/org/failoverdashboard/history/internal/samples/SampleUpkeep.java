@@ -1,5 +1,6 @@
 package org.failoverdashboard.history.internal.samples;
 
+import jakarta.inject.Inject;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.history.domain.charts.Levels;
+import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
@@ -21,6 +23,7 @@ import org.failoverdashboard.regions.api.time.Time;
  *
  * <p>Invariant: nothing is dropped from an hour before the oldest open incident on.
  */
+@OneInstance
 public final class SampleUpkeep {
   private static final Logger LOG = System.getLogger(SampleUpkeep.class.getName());
 
@@ -36,6 +39,7 @@ public final class SampleUpkeep {
   private final SamplePartitions partitions;
   private final RollUp rollUp;
 
+  @Inject
   public SampleUpkeep(DataSource control, Incidents incidents, Levels levels, Time time) {
     this.control = control;
     this.incidents = incidents;
