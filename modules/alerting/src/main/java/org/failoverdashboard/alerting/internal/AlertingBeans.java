@@ -10,7 +10,6 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.alerting.api.Alerts;
 import org.failoverdashboard.alerting.api.Channels;
@@ -21,7 +20,6 @@ import org.failoverdashboard.history.api.incidents.IncidentNotes;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.monitoring.api.sharing.Sights;
 import org.failoverdashboard.monitoring.api.views.LiveState;
-import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Inventory;
@@ -32,17 +30,8 @@ import org.failoverdashboard.regions.api.time.Time;
 /** Puts alerting together and offers it for injection. */
 @ApplicationScoped
 class AlertingBeans {
-  @Resource(lookup = "jdbc/control", shareable = false)
-  private DataSource control;
-
   @Resource(lookup = AlertTimer.THREADS)
   private ManagedThreadFactory threads;
-
-  @Produces
-  @Singleton
-  Transactions transactions(ControlDatabase database) {
-    return new Transactions(control, database);
-  }
 
   @Produces
   @Singleton

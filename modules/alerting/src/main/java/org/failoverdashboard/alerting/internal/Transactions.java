@@ -1,12 +1,15 @@
 package org.failoverdashboard.alerting.internal;
 
+import jakarta.inject.Inject;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
+import org.failoverdashboard.regions.api.OneInstance;
 
 /** Work on the control database that is done as a whole, or not at all. */
+@OneInstance
 final class Transactions {
   /** Some work over one connection. */
   @FunctionalInterface
@@ -17,6 +20,7 @@ final class Transactions {
   private final DataSource control;
   private final ControlDatabase database;
 
+  @Inject
   Transactions(DataSource control, ControlDatabase database) {
     this.control = control;
     this.database = database;
