@@ -81,7 +81,8 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   public @Nullable Kind diagnosed;
 
   public State database = State.READY;
-  private final EventEmitter emitter = new EventEmitter(told::add, () -> new UUID(1, nextId()), this);
+  private final EventEmitter emitter =
+      new EventEmitter(told::add, () -> new UUID(1, nextId()), this);
   public long nanos = TestCluster.NOW;
   private long ids;
 

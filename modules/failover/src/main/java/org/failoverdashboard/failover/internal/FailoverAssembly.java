@@ -355,7 +355,10 @@ public final class FailoverAssembly {
         ledger,
         lease,
         new JdbcServers(
-            given.connections(), new NodeKnowledge(given.watches(), cluster), senders, given.time()),
+            given.connections(),
+            new NodeKnowledge(given.watches(), cluster),
+            senders,
+            given.time()),
         new VirtualTogether(given.threads()),
         emitter,
         given.time(),

@@ -135,7 +135,8 @@ public final class JdbcServers implements Servers {
   private final Function<Node, Lsn> heldBefore;
   private final Time time;
 
-  public JdbcServers(NodeConnections connections, NodeKnowledge knowledge, Senders senders, Time time) {
+  public JdbcServers(
+      NodeConnections connections, NodeKnowledge knowledge, Senders senders, Time time) {
     this(connections, knowledge::gone, knowledge::timeline, knowledge::heldBefore, senders, time);
   }
 
