@@ -56,7 +56,6 @@ import org.failoverdashboard.failover.internal.readiness.Holds;
 import org.failoverdashboard.failover.internal.readiness.ReadinessWatch;
 import org.failoverdashboard.failover.internal.readiness.RecordedTakeOvers;
 import org.failoverdashboard.failover.internal.readiness.Titles;
-import org.failoverdashboard.failover.internal.servers.Fence;
 import org.failoverdashboard.failover.internal.servers.FenceKeeper;
 import org.failoverdashboard.failover.internal.servers.JdbcServers;
 import org.failoverdashboard.failover.internal.servers.NodeSql;
@@ -259,7 +258,7 @@ public final class FailoverAssembly {
             emitter);
     this.fenceKeeper =
         new FenceKeeper(
-            new Fence(new NodeSql(given.connections(), node -> false)),
+            new NodeSql(given.connections(), node -> false),
             senders,
             given.watches(),
             lease,

@@ -33,11 +33,11 @@ import org.jspecify.annotations.Nullable;
  * are ended. Only who turns off both is still answered, or whose timeout ends the wait of {@code
  * COMMIT PREPARED}: {@link #complete} takes that from roles and databases. A session that does it
  * itself, or commits to unlogged tables alone (xact.c, {@code RecordTransactionCommit}), is held by
- * nothing but a stopped server, and {@link #stirring} finds it out. To close its database to new
- * sessions would keep others from the new primary: libpq goes on to the next host only from a
+ * nothing but a stopped server, and {@link FencedWriters} finds it out. To close its database to
+ * new sessions would keep others from the new primary: libpq goes on to the next host only from a
  * server that says it is not ready (fe-connect.c, {@code PQconnectPoll}).
  */
-public final class Fence {
+final class Fence {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
   private static final Set<String> WAITS = Set.of("on", "remote_apply", "remote_write");
 
@@ -125,7 +125,7 @@ public final class Fence {
       "select exists (select from pg_file_settings where %s)".formatted(SettingsFiles.UNREAD);
 
   /** What the command that started the server keeps open, whatever {@code ALTER SYSTEM} says. */
-  private static final String STARTED_OPEN =
+  static final String STARTED_OPEN =
       "select name from (%s) started where setting in ('off', 'local')"
           .formatted(ServerSettings.OF_COMMAND_LINE);
 
@@ -133,7 +133,7 @@ public final class Fence {
    * Whose timeout would end the wait of {@code COMMIT PREPARED} with success: that waits within its
    * statement (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
    */
-  private static final String TIMEOUTS =
+  static final String TIMEOUTS =
       """
       select format('ALTER %s SET statement_timeout = 0 /* was %s */',
                case when setrole = 0 and setdatabase <> 0 then 'DATABASE ' || quote_ident(datname)
@@ -182,69 +182,10 @@ public final class Fence {
       """
           .formatted(NEXT, NEXT);
 
-  /** Grows whenever autovacuum, which commits as well, has been at work; from version 16 on. */
-  private static final String AUTOVACUUM =
-      "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
-
-  /**
-   * Ends whoever writes on a fenced server or could, and tells who it was; then whether something
-   * is left there that the fence does not hold, and whether somebody was acknowledged since the
-   * last look: he cannot be told from others then, and all are ended. No row, and nothing done,
-   * where none is raised.
-   *
-   * <p>Whoever waits for standbys is ended also without a transaction of his own, as by {@code
-   * COMMIT PREPARED}: that waits within the statement, whose timeout would end it with success. The
-   * transaction is in progress until then, as it was at the last look.
-   *
-   * <p>A {@code NOTIFY} counts as acknowledged. It leaves the same record as a commit to unlogged
-   * tables (xact.c, {@code RecordTransactionCommit}), and is as lost: nobody listens there.
-   */
-  private static final String STIRRING =
-      """
-      with look as materialized (
-        select pg_current_snapshot()::text as seen, {autovacuum} as autovacuum, {sure} as sure,
-               exists (select from ({committed}
-                         union all select id::text::bigint from pg_snapshot_xip({seen}) id
-                         where pg_xact_status(id) = 'committed') ended
-                       where (id % 4294967296)::text <> all (string_to_array('{ours}', ' ')))
-                 and {autovacuum} is not distinct from {before}
-                 and not exists (select from pg_stat_activity
-                                 where backend_type = 'autovacuum worker') as acknowledged
-        where {fenced}),
-      writers as materialized (
-        select usename || ' (' || coalesce(nullif(application_name, ''), backend_type)
-            || ', process ' || pid || ')' as who,
-          coalesce(backend_xid::text, case when wait_event = 'SyncRep' then (
-            select string_agg(transaction::text, ' ') from pg_prepared_xacts) end) as id,
-          case when {may} then pg_terminate_backend(pid) else false end as ended
-        from pg_stat_activity, look
-        where {workers} or ({clients}) and (backend_xid is not null or wait_event = 'SyncRep'
-          or acknowledged and sure or exists (select from ({unheld}) unheld
-                     where setrole in (0, usesysid) and setdatabase in (0, datid))))
-      select (select left(string_agg(who || case when ended then ''
-                else ', which only a superuser may end' end, '; '), 500) from writers),
-             exists (select from ({own}) own where off) or exists ({started})
-               or exists ({subscriptions}) or exists ({timeouts}),
-             acknowledged, sure, seen, autovacuum,
-             (select coalesce(string_agg(id, ' ') filter (where ended), '') from writers)
-      from look
-      """
-          .replace("{committed}", COMMITTED)
-          .replace("{next}", "pg_snapshot_xmax({seen})::text::bigint")
-          .replace("{may}", MAY_BE_ENDED)
-          .replace("{workers}", APPLY_WORKERS)
-          .replace("{clients}", CLIENTS)
-          .replace("{unheld}", WaitForNobody.UNHELD)
-          .replace("{own}", ServerSettings.OF_OWNERS)
-          .replace("{started}", STARTED_OPEN)
-          .replace("{subscriptions}", WaitForNobody.EVERY_SUBSCRIPTION)
-          .replace("{timeouts}", TIMEOUTS)
-          .replace("{fenced}", ServerSettings.FENCED);
-
   /** Enough for a commit to come to its wait, on a server that does little else. */
   static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
 
-  private static final Duration LONGEST_WAIT = Duration.ofMillis(500);
+  static final Duration LONGEST_WAIT = Duration.ofMillis(500);
 
   private static final String COMMIT =
       """
@@ -269,37 +210,6 @@ public final class Fence {
   }
 
   /**
-   * What the next look at a fenced server goes by.
-   *
-   * @param seen the transactions that had ended by then, as {@code pg_current_snapshot()} has them
-   * @param ours the transactions whose sessions were ended by it, which count as committed
-   * @param autovacuum how much that had done; null where the server does not tell
-   * @param suspected whether somebody seemed to have been acknowledged
-   */
-  record Look(String seen, String ours, @Nullable String autovacuum, boolean suspected) {}
-
-  /**
-   * What goes on on a fenced server.
-   *
-   * @param writers who was about to write there; null when nobody was
-   * @param unheld whether roles, databases or subscriptions there are not held by the fence
-   * @param acknowledged whether somebody has been since the last look
-   * @param look null where no fence is raised
-   */
-  record Stirring(
-      @Nullable String writers,
-      boolean unheld,
-      boolean acknowledged,
-      Tried tried,
-      @Nullable Look look) {
-
-    /** Whether somebody may have been, and it is too early to end all for it. */
-    boolean suspected() {
-      return !acknowledged && look != null && look.suspected();
-    }
-  }
-
-  /**
    * What a server says of waiting for standbys.
    *
    * @param names {@code synchronous_standby_names} as stored by {@code ALTER SYSTEM}; null where it
@@ -321,7 +231,7 @@ public final class Fence {
 
   private final NodeSql sql;
 
-  public Fence(NodeSql sql) {
+  Fence(NodeSql sql) {
     this.sql = sql;
   }
 
@@ -552,66 +462,6 @@ public final class Fence {
     } finally {
       connection.setAutoCommit(true);
     }
-  }
-
-  /**
-   * Ends what writes on a server that stands fenced.
-   *
-   * @param tries whether to try a write of our own; each is WAL, and the more there is, the sooner
-   *     what pg_rewind needs is recycled
-   * @param last the last look at it; null at the first
-   */
-  Stirring stirring(Node node, boolean tries, @Nullable Look last) throws ServerException {
-    return sql.on(node, connection -> stirring(connection, tries, last));
-  }
-
-  private static Stirring stirring(Connection connection, boolean tries, @Nullable Look last)
-      throws SQLException {
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(since(last, tellsOfAutovacuum(connection)))) {
-      if (!row.next()) {
-        return new Stirring(null, false, false, Tried.UNKNOWN, null);
-      }
-      boolean suspected = row.getBoolean(3);
-      Tried tried = tries ? tried(connection) : Tried.UNKNOWN;
-      String seen = tries ? text(connection, "select pg_current_snapshot()") : row.getString(5);
-      return new Stirring(
-          row.getString(1),
-          row.getBoolean(2),
-          suspected && row.getBoolean(4),
-          tried,
-          new Look(seen, row.getString(7), row.getString(6), suspected));
-    }
-  }
-
-  private static boolean tellsOfAutovacuum(Connection connection) throws SQLException {
-    return connection.getMetaData().getDatabaseMajorVersion() >= 16;
-  }
-
-  /**
-   * Where the server does not tell of autovacuum, somebody has to be suspected twice in a row: a
-   * short run of it may have come and gone.
-   */
-  private static String since(@Nullable Look last, boolean autovacuum) {
-    return STIRRING
-        .replace(
-            "{seen}", last == null ? "pg_current_snapshot()" : "'" + last.seen() + "'::pg_snapshot")
-        .replace("{ours}", last == null ? "" : last.ours())
-        .replace("{before}", last == null ? "null" : String.valueOf(last.autovacuum()))
-        .replace("{sure}", Boolean.toString(autovacuum || last != null && last.suspected()))
-        .replace("{autovacuum}", autovacuum ? AUTOVACUUM : "null::numeric");
-  }
-
-  /** It waits as the server has everybody wait who does not say otherwise. */
-  private static Tried tried(Connection connection) throws SQLException {
-    String level = text(connection, "select " + ServerSettings.COMMIT);
-    Tried tried = Tried.UNKNOWN;
-    Duration wait = SHORTEST_WAIT;
-    while (tried == Tried.UNKNOWN && wait.compareTo(LONGEST_WAIT) < 0) {
-      tried = tryCommit(connection, level, wait);
-      wait = wait.multipliedBy(2);
-    }
-    return tried;
   }
 
   /** How long the next try takes at most: a busy server may not come to it sooner. */

@@ -55,6 +55,7 @@ public final class FenceKeeper {
   private record Try(Instant startedAt, boolean held) {}
 
   private final Fence fence;
+  private final FencedWriters fencedWriters;
   private final Senders senders;
   private final ClusterWatches watches;
   private final Leadership leadership;
@@ -66,7 +67,7 @@ public final class FenceKeeper {
 
   private final Map<NodeId, Try> tried = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> triedAgainNanos = new ConcurrentHashMap<>();
-  private final Map<NodeId, Fence.Look> looks = new ConcurrentHashMap<>();
+  private final Map<NodeId, FencedWriters.Look> looks = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> acknowledgedNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, WriteCheck.Fenced> shown = new ConcurrentHashMap<>();
 
@@ -77,7 +78,7 @@ public final class FenceKeeper {
   private final Map<NodeId, Long> freedNanos = new ConcurrentHashMap<>();
 
   public FenceKeeper(
-      Fence fence,
+      NodeSql sql,
       Senders senders,
       ClusterWatches watches,
       Leadership leadership,
@@ -85,7 +86,8 @@ public final class FenceKeeper {
       Preflight preflight,
       EventEmitter emitter,
       Time time) {
-    this.fence = fence;
+    this.fence = new Fence(sql);
+    this.fencedWriters = new FencedWriters(sql);
     this.senders = senders;
     this.watches = watches;
     this.leadership = leadership;
@@ -208,12 +210,12 @@ public final class FenceKeeper {
       before = null;
     }
     boolean tries = before == null || isTriedAgain(before, node);
-    Fence.Look last = before == null ? null : looks.get(node.id());
+    FencedWriters.Look last = before == null ? null : looks.get(node.id());
     if (tries) {
       // If no answer comes back, our own commit would count as somebody's at the next look.
       looks.remove(node.id());
     }
-    Fence.Stirring found = fence.stirring(node, tries, last);
+    FencedWriters.Stirring found = fencedWriters.stirring(node, tries, last);
     if (found.look() == null) {
       looks.remove(node.id());
       return node;
@@ -274,7 +276,8 @@ public final class FenceKeeper {
     shown.clear();
   }
 
-  private void tellOfWriters(Cluster cluster, Node node, Fence.Stirring found, Node primary) {
+  private void tellOfWriters(
+      Cluster cluster, Node node, FencedWriters.Stirring found, Node primary) {
     String who = found.writers() == null ? "who has left again" : found.writers();
     if (found.acknowledged() && due(lossToldNanos, node)) {
       tell(

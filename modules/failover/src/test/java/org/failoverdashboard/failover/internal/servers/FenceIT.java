@@ -16,6 +16,7 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Servers.Retired;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.failover.internal.LabServers;
+import org.failoverdashboard.failover.internal.servers.FencedWriters.Stirring;
 import org.junit.jupiter.api.Test;
 
 /** Nobody is acknowledged a write on a fenced server, and who was is found out. */
@@ -121,16 +122,16 @@ final class FenceIT extends OldPrimary {
   @Test
   void whoeverStirsOnAFencedServerIsEndedAndNamed() throws Exception {
     servers.fence(node(old));
-    Fence fence = new Fence(new NodeSql(connections, node -> false));
+    FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
     try (Connection insisting = connect("app");
         Statement statement = insisting.createStatement()) {
       statement.execute("set synchronous_commit = off");
       statement.execute("begin");
       statement.execute("insert into t values (1)");
 
-      Fence.Stirring found = fence.stirring(node(old), true, null);
+      Stirring found = writers.stirring(node(old), true, null);
       while (found.tried() == Fence.Tried.UNKNOWN) {
-        found = fence.stirring(node(old), true, null);
+        found = writers.stirring(node(old), true, null);
       }
 
       assertThat(found.writers()).startsWith("app (");
@@ -140,7 +141,7 @@ final class FenceIT extends OldPrimary {
     }
     servers.unfence(node(old));
     assertThat(acknowledged("app", "insert into t values (1)")).isTrue();
-    assertThat(fence.stirring(node(old), true, null).tried()).isEqualTo(Fence.Tried.UNKNOWN);
+    assertThat(writers.stirring(node(old), true, null).tried()).isEqualTo(Fence.Tried.UNKNOWN);
   }
 
   /** No setting of the server holds him, and he is gone when anybody looks. */
@@ -148,25 +149,25 @@ final class FenceIT extends OldPrimary {
   void whoTurnsOffBothSettingsHimselfIsFoundOut() throws Exception {
     execute(old, "create unlogged table u (i int)", "grant all on u to plain");
     servers.retire(node(old));
-    Fence fence = new Fence(new NodeSql(connections, node -> false));
-    Fence.Stirring first = fence.stirring(node(old), true, null);
+    FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
+    Stirring first = writers.stirring(node(old), true, null);
 
     assertThat(acknowledged("plain", "begin read write", "insert into t values (1)", "commit"))
         .isFalse();
-    Fence.Stirring held = fence.stirring(node(old), false, first.look());
+    Stirring held = writers.stirring(node(old), false, first.look());
     assertThat(held.writers()).startsWith("plain (");
-    Fence.Stirring ended = fence.stirring(node(old), false, held.look());
+    Stirring ended = writers.stirring(node(old), false, held.look());
     assertThat(ended.acknowledged()).as("of whom was held, and ended").isFalse();
 
     assertThat(insists("insert into t values (2)")).isTrue();
-    Fence.Stirring found = fence.stirring(node(old), false, ended.look());
+    Stirring found = writers.stirring(node(old), false, ended.look());
     assertThat(found.acknowledged()).isTrue();
 
     assertThat(acknowledged("plain", "begin read write", "insert into u values (1)", "commit"))
         .isTrue();
-    Fence.Stirring unlogged = fence.stirring(node(old), false, found.look());
+    Stirring unlogged = writers.stirring(node(old), false, found.look());
     assertThat(unlogged.acknowledged()).isTrue();
-    assertThat(fence.stirring(node(old), false, unlogged.look()).acknowledged()).isFalse();
+    assertThat(writers.stirring(node(old), false, unlogged.look()).acknowledged()).isFalse();
   }
 
   /** It began before anybody looked, and waits for standbys only if its session does. */
@@ -174,16 +175,16 @@ final class FenceIT extends OldPrimary {
   void whoCommitsWhatWasPreparedBeforeIsFoundOut() throws Exception {
     acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
     servers.retire(node(old));
-    Fence fence = new Fence(new NodeSql(connections, node -> false));
-    Fence.Stirring first = fence.stirring(node(old), true, null);
-    Fence.Stirring calm = fence.stirring(node(old), false, first.look());
+    FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
+    Stirring first = writers.stirring(node(old), true, null);
+    Stirring calm = writers.stirring(node(old), false, first.look());
     assertThat(calm.acknowledged()).isFalse();
 
     insists("commit prepared 'x'");
 
-    Fence.Stirring found = fence.stirring(node(old), false, calm.look());
+    Stirring found = writers.stirring(node(old), false, calm.look());
     assertThat(found.acknowledged()).isTrue();
-    assertThat(fence.stirring(node(old), false, found.look()).acknowledged()).isFalse();
+    assertThat(writers.stirring(node(old), false, found.look()).acknowledged()).isFalse();
   }
 
   /**
@@ -218,6 +219,7 @@ final class FenceIT extends OldPrimary {
         "grant select on pglogical.pg_stat_activity to failover",
         "alter role failover set search_path = pglogical, pg_catalog");
     Fence fence = new Fence(new NodeSql(connections, node -> false));
+    FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
     Properties name = new Properties();
     name.setProperty("ApplicationName", "pglogical apply 5:77");
     try (Connection worker = connect("plain", name)) {
@@ -230,7 +232,7 @@ final class FenceIT extends OldPrimary {
       assertThat(worker.isValid(5)).isFalse();
     }
     try (Connection worker = connect("plain", name)) {
-      Fence.Stirring found = fence.stirring(node(old), false, null);
+      Stirring found = writers.stirring(node(old), false, null);
       assertThat(found.writers()).contains("pglogical apply 5:77");
       assertThat(found.unheld()).isTrue();
       assertThat(worker.isValid(5)).isFalse();
@@ -256,8 +258,8 @@ final class FenceIT extends OldPrimary {
           .hasMessageContaining("synchronous_commit = off, before which no ALTER SYSTEM counts");
 
       returned.fence(node(old));
-      Fence fence = new Fence(new NodeSql(observers, node -> false));
-      Fence.Stirring open = fence.stirring(node(old), true, null);
+      FencedWriters writers = new FencedWriters(new NodeSql(observers, node -> false));
+      Stirring open = writers.stirring(node(old), true, null);
       assertThat(acknowledged("plain", insisting)).isTrue();
       assertThat(open.tried()).isEqualTo(Fence.Tried.ACKNOWLEDGED);
       assertThat(open.unheld()).isTrue();
@@ -265,7 +267,7 @@ final class FenceIT extends OldPrimary {
       assertThat(returned.retire(node(old)).closed())
           .contains("ALTER ROLE ALL SET synchronous_commit = on");
       assertThat(acknowledged("plain", insisting)).isFalse();
-      Fence.Stirring closed = fence.stirring(node(old), true, null);
+      Stirring closed = writers.stirring(node(old), true, null);
       assertThat(closed.tried()).isEqualTo(Fence.Tried.HELD);
       assertThat(closed.unheld()).isFalse();
     }

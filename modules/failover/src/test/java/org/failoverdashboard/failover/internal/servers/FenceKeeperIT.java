@@ -304,7 +304,7 @@ final class FenceKeeperIT extends OldPrimary {
           }
         };
     return new FenceKeeper(
-        new Fence(new NodeSql(connections, node -> false)),
+        new NodeSql(connections, node -> false),
         new Senders(connections, Thread.ofVirtual().factory()),
         here,
         here,
