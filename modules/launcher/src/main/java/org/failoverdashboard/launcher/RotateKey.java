@@ -109,7 +109,8 @@ final class RotateKey {
             .map(kind -> kind.getValue() + " " + kind.getKey())
             .collect(Collectors.joining(", ", "Encrypted anew: ", ".")));
     if (!done.left().isEmpty()) {
-      console.say("Left as they are, since neither key opens them: " + done.left());
+      console.say(
+          "Left as it is, since neither key opens it: " + String.join(", ", done.left()) + ".");
     }
   }
 }

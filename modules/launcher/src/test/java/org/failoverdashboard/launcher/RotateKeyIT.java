@@ -234,13 +234,24 @@ class RotateKeyIT {
   }
 
   @Test
+  void allThatCannotBeOpenedIsToldByTheNamesThatPeopleGave() throws SQLException {
+    insert("update node set password_encrypted = ?", new byte[] {1, 2, 3});
+    insert("update node_upstream set upstream = ?", new byte[] {1, 2, 3});
+    insert("update alert_channel set sealed_target = ?", new byte[] {1, 2, 3});
+
+    assertThatThrownBy(this::reseal)
+        .hasMessageContaining(
+            "orders-eu (passwords of nodes), orders-eu (upstreams of standbys), chat (addresses of alerts).");
+  }
+
+  @Test
   void whatIsLostForGoodIsLeftWhereThatIsAskedFor() throws SQLException {
     insert("update signing_key set sealed_pair = ?", new byte[] {1, 2, 3});
 
     Resealed done = SecretTools.reseal(control, NEW, OLD, true);
 
     assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 0, 1, 1);
-    assertThat(done.left()).containsExactly("signing_key " + PAIR);
+    assertThat(done.left()).containsExactly(PAIR + " (keys of tokens)");
     assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
     assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
   }

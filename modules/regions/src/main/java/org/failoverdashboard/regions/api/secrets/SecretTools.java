@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class SecretTools {
   /**
    * @param anew how many of each kind were encrypted anew
-   * @param left which open with neither key and stay as they are: table and id
+   * @param left which open with neither key and stay as they are: whose, and what
    */
   public record Resealed(Map<String, Integer> anew, List<String> left) {
     public Resealed {

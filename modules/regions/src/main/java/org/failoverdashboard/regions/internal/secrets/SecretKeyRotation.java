@@ -6,11 +6,12 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
@@ -32,23 +33,31 @@ public final class SecretKeyRotation {
    *
    * @param what it holds, for people
    * @param context the column whose id the secret is bound to
+   * @param owner in SQL, whose it is as people know it
    */
-  private record Sealed(String what, String table, String context, String column) {}
+  private record Sealed(String what, String table, String context, String column, String owner) {}
+
+  private static final String OF_NODE =
+      "coalesce((select node.name from node where node.id = node_id), node_id::text)";
+
+  /** How many a refusal names: with a wrong key it is about all there are. */
+  private static final int NAMED = 5;
 
   private static final List<Sealed> ALL =
       List.of(
-          new Sealed("passwords of nodes", "node", "id", "password_encrypted"),
-          new Sealed("passwords for Patroni", "cluster", "id", "patroni_password"),
-          new Sealed("upstreams of cut standbys", "failover_step", "node_id", "upstream"),
-          new Sealed("upstreams of standbys", "node_upstream", "node_id", "upstream"),
-          new Sealed("keys of tokens", "signing_key", "id", "sealed_pair"),
-          new Sealed("tokens of providers", "provider_session", "session", "sealed_id_token"),
-          new Sealed("addresses of alerts", "alert_channel", "id", "sealed_target"));
+          new Sealed("passwords of nodes", "node", "id", "password_encrypted", "name"),
+          new Sealed("passwords for Patroni", "cluster", "id", "patroni_password", "name"),
+          new Sealed("upstreams of cut standbys", "failover_step", "node_id", "upstream", OF_NODE),
+          new Sealed("upstreams of standbys", "node_upstream", "node_id", "upstream", OF_NODE),
+          new Sealed("keys of tokens", "signing_key", "id", "sealed_pair", "id"),
+          new Sealed(
+              "tokens of providers", "provider_session", "session", "sealed_id_token", "session"),
+          new Sealed("addresses of alerts", "alert_channel", "id", "sealed_target", "name"));
 
   private final SecretBox now;
   private final SecretBox before;
   private final boolean leaving;
-  private final List<String> left = new ArrayList<>();
+  private final Set<String> left = new LinkedHashSet<>();
 
   private SecretKeyRotation(SecretBox now, SecretBox before, boolean leaving) {
     this.now = now;
@@ -74,7 +83,7 @@ public final class SecretKeyRotation {
       try {
         Map<String, Integer> done = rotation.all(connection);
         connection.commit();
-        return new Resealed(done, rotation.left);
+        return new Resealed(done, List.copyOf(rotation.left));
       } catch (SQLException | RuntimeException failure) {
         connection.rollback();
         throw failure;
@@ -96,14 +105,17 @@ public final class SecretKeyRotation {
     for (Sealed sealed : ALL) {
       done.put(sealed.what(), each(connection, sealed));
     }
+    if (!leaving && !left.isEmpty()) {
+      throw unreadable();
+    }
     return done;
   }
 
   /** Rows are named by their places: nobody else writes, so that these stay. */
   private int each(Connection connection, Sealed sealed) throws SQLException {
     String select =
-        "select ctid::text, %s, %s from %s where %s is not null"
-            .formatted(sealed.context(), sealed.column(), sealed.table(), sealed.column());
+        "select ctid::text, %s, %s, %s from %s where %2$s is not null order by 4"
+            .formatted(sealed.context(), sealed.column(), sealed.owner(), sealed.table());
     String update =
         "update %s set %s = ? where ctid = ?::tid".formatted(sealed.table(), sealed.column());
     try (PreparedStatement reading = connection.prepareStatement(select);
@@ -117,7 +129,7 @@ public final class SecretKeyRotation {
           continue;
         }
         if (!opens(before, context, stored)) {
-          neither(sealed, context);
+          left.add(row.getString(4) + " (" + sealed.what() + ")");
           continue;
         }
         writing.setBytes(1, now.seal(context, before.open(context, stored)));
@@ -139,17 +151,12 @@ public final class SecretKeyRotation {
     }
   }
 
-  private void neither(Sealed sealed, UUID context) {
-    String which = sealed.table() + " " + context;
-    if (leaving) {
-      left.add(which);
-      return;
-    }
-    throw new MissingSecretException(
-        "Of the "
-            + sealed.what()
-            + " one opens with neither key: "
-            + which
+  private MissingSecretException unreadable() {
+    String more = left.size() > NAMED ? " and " + (left.size() - NAMED) + " more" : "";
+    return new MissingSecretException(
+        "Neither key opens what is stored for "
+            + String.join(", ", left.stream().limit(NAMED).toList())
+            + more
             + ". Nothing was changed. Give the key it was stored with as "
             + PREVIOUS
             + "; or, if it is lost for good, leave what nobody can open as it is with"
