@@ -25,7 +25,7 @@ final class FollowerFindings {
 
   /**
    * Of the standbys that stream by a slot, those whose slot another standby lacks that may lead,
-   * where the program cannot make it; with what lets it, or shows why it cannot.
+   * where the program cannot make it; with the statement that lets it.
    */
   static Stream<Hit> missingSlots(ClusterFacts facts, Predicate<Inspection> readers) {
     return facts
@@ -39,7 +39,7 @@ final class FollowerFindings {
                 .filter(reader -> reader != holder && readers.test(reader))
                 .map(reader -> reader.setting("primary_slot_name"))
                 .filter(slot -> !slot.isEmpty() && !has(holder, slot))
-                .map(slot -> Hit.on(holder, slot, making(slot, holder))));
+                .map(slot -> Hit.on(holder, slot, making(holder, facts))));
   }
 
   private static boolean mayNotKeepSlots(Inspection server) {
@@ -48,16 +48,21 @@ final class FollowerFindings {
 
   private static boolean hasNoRoomForSlots(Inspection server) {
     String most = server.setting("max_replication_slots");
-    long used = server.all(Kind.SLOT).count() + server.all(Kind.LOGICAL_SLOT).count();
-    return !most.isEmpty() && used >= Long.parseLong(most);
+    return !most.isEmpty() && slotsOf(server) >= Long.parseLong(most);
   }
 
-  private static String making(String slot, Inspection holder) {
+  private static long slotsOf(Inspection server) {
+    return server.all(Kind.SLOT).count() + server.all(Kind.LOGICAL_SLOT).count();
+  }
+
+  /** The setting is read at the start only (PostgreSQL manual, 19.6.1). */
+  private static String making(Inspection holder, ClusterFacts facts) {
+    long room = slotsOf(holder) + facts.cluster().nodes().size();
     return holder
         .missing("keep-slots")
         .findFirst()
         .map(right -> "/* on the primary */ " + right.grant())
-        .orElse("SELECT pg_create_physical_replication_slot('" + slot + "', true)");
+        .orElse("/* then restart it */ ALTER SYSTEM SET max_replication_slots = " + room);
   }
 
   /**

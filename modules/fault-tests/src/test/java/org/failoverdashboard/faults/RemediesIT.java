@@ -1,0 +1,109 @@
+package org.failoverdashboard.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.lab.LabCluster;
+import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.LabSpec;
+import org.failoverdashboard.lab.fixture.Eventually;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.lab.fixture.SqlClient;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.Credentials;
+import org.failoverdashboard.regions.api.time.SystemTime;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whoever runs the statement of a finding as the program shows it is rid of that finding. */
+@Tag("slow")
+class RemediesIT {
+  private static final String CLUSTER = "orders";
+
+  @TempDir private Path directory;
+  private final SystemTime time = new SystemTime();
+
+  @Test
+  void aUserWithoutRightsGetsThemOneAfterTheOther() throws SQLException {
+    LabSpec spec = LabSpec.synchronous(CLUSTER, directory, "eu", "us", "ap");
+    try (LabCluster cluster = LabCluster.start(spec, time);
+        ControlRoom room = new ControlRoom(directory)) {
+      SqlClient primary = SqlClient.on(cluster.nodes().getFirst());
+      LabNode full = cluster.nodes().getLast();
+      primary.execute(
+          "create role newcomer login password 'n'",
+          // With no right to act at all it is taken to be there for watching.
+          "grant execute on function pg_promote to newcomer",
+          "select pg_create_physical_replication_slot('us', true)");
+      SqlClient.on(cluster.nodes().get(1))
+          .execute("alter system set primary_slot_name = 'us'", "select pg_reload_conf()");
+      SqlClient.on(full).execute("alter system set max_replication_slots = 0");
+      full.server().restart();
+      room.declare(CLUSTER, cluster.nodes(), Policies.quick());
+
+      try (Observer observer = new Observer(settings(cluster, room), time, event -> {}).start()) {
+        for (String check : List.of("right-to-see", "right-to-promote", "right-to-fence")) {
+          primary.execute(statement(observer, check));
+          awaitRidOf(observer, check);
+        }
+
+        String right = statement(observer, "slots-missing-synchronous");
+        primary.execute("grant alter system on parameter primary_slot_name to newcomer");
+        assertThat(statement(observer, "slots-missing")).isEqualTo(right);
+        primary.execute(right);
+        Eventually.holds(
+            "only room is missing",
+            FaultLab.LIMIT,
+            () -> !statement(observer, "slots-missing").equals(right));
+
+        SqlClient.on(full).execute(statement(observer, "slots-missing"));
+        full.server().restart();
+        Eventually.holds(
+            "the program has made the slot",
+            FaultLab.LIMIT.multipliedBy(2),
+            () ->
+                SqlClient.on(full)
+                    .holds("select count(*) = 1 from pg_replication_slots where slot_name = 'us'"));
+        awaitRidOf(observer, "slots-missing");
+      }
+    }
+  }
+
+  private static ObserverSettings settings(LabCluster cluster, ControlRoom room) {
+    return new ObserverSettings(
+        "one",
+        room.server().address(),
+        cluster.nodes().stream().collect(Collectors.toMap(LabNode::name, LabNode::address)),
+        new Credentials("newcomer", "n", "postgres"),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static String statement(Observer observer, String check) {
+    Eventually.holds(check, FaultLab.LIMIT, () -> found(observer, check).isPresent());
+    return Objects.requireNonNull(found(observer, check).orElseThrow().statement());
+  }
+
+  private static void awaitRidOf(Observer observer, String check) {
+    Eventually.holds("no more " + check, FaultLab.LIMIT, () -> found(observer, check).isEmpty());
+  }
+
+  private static Optional<Finding> found(Observer observer, String check) {
+    try {
+      return observer.readying().now(new ClusterId(Nodes.id(CLUSTER))).stream()
+          .flatMap(readiness -> readiness.findings().stream())
+          .filter(finding -> finding.check().equals(check))
+          .findFirst();
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(stopped);
+    }
+  }
+}
