@@ -10,9 +10,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -46,6 +48,7 @@ final class PatroniHosts implements AutoCloseable {
   private final int port = PortAllocator.shared().next();
   private final int apiPort = PortAllocator.shared().next();
   private final int etcdPort = PortAllocator.shared().next();
+  private final int etcdPeerPort = PortAllocator.shared().next();
   private final Map<String, ChildProcess> running = new LinkedHashMap<>();
 
   /** Each host's own way to etcd. */
@@ -63,8 +66,17 @@ final class PatroniHosts implements AutoCloseable {
     this.directory = directory;
     this.standbyOf = standbyOf;
     this.names = List.of(names);
+    startEtcd();
+    for (String name : names) {
+      HostPort etcd = new HostPort("127.0.0.1", etcdPort);
+      toEtcd.put(name, FaultProxy.forClients(etcd, new SystemTime()));
+      start(name);
+    }
+  }
+
+  void startEtcd() throws IOException {
     String client = "http://127.0.0.1:" + etcdPort;
-    String peer = "http://127.0.0.1:" + PortAllocator.shared().next();
+    String peer = "http://127.0.0.1:" + etcdPeerPort;
     run(
         "etcd",
         List.of(
@@ -76,11 +88,6 @@ final class PatroniHosts implements AutoCloseable {
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=one=" + peer));
-    for (String name : names) {
-      HostPort etcd = new HostPort("127.0.0.1", etcdPort);
-      toEtcd.put(name, FaultProxy.forClients(etcd, new SystemTime()));
-      start(name);
-    }
   }
 
   /** From now on that is wrong with its way to etcd. */
@@ -162,6 +169,17 @@ final class PatroniHosts implements AutoCloseable {
       HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
     }
+  }
+
+  /** Runs {@code patronictl edit-config}, which needs etcd and no Patroni. */
+  void editConfig(String... settings) throws IOException, InterruptedException {
+    String file = home(names.getFirst()).resolve("patroni.yml").toString();
+    List<String> command =
+        new ArrayList<>(List.of(PATRONI + "ctl", "-c", file, "edit-config", "--force", "--quiet"));
+    Stream.of(settings).forEach(setting -> command.add("--set=" + setting));
+    Process patronictl = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String said = new String(patronictl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(patronictl.waitFor()).as(said).isZero();
   }
 
   URI uri(String name, String path) {

@@ -38,6 +38,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.SystemTime;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,11 +62,15 @@ class PatroniIT {
   private final SystemTime time = new SystemTime();
   private final List<DomainEvent> told = new CopyOnWriteArrayList<>();
 
+  @BeforeEach
+  void patroniIsThere() {
+    assumeTrue(
+        PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
+  }
+
   @Test
   void patroniDecidesAndTakesWhatIsOrderedHere()
       throws IOException, InterruptedException, SQLException {
-    assumeTrue(
-        PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2", "n3");
         ControlRoom room = new ControlRoom(directory.resolve("room"))) {
       await("three members", () -> hosts.well().size() == 3);
@@ -102,8 +107,6 @@ class PatroniIT {
   @Test
   void whoeverPatroniPromotesOfTwoIsFollowedThoughItLacksSomething()
       throws IOException, InterruptedException, SQLException {
-    assumeTrue(
-        PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
     try (PatroniHosts hosts = new PatroniHosts(directory, "n1", "n2");
         ControlRoom room = new ControlRoom(directory.resolve("room"))) {
       await("two members", () -> hosts.well().size() == 2);
@@ -130,8 +133,6 @@ class PatroniIT {
   @Test
   void aMainClusterAndItsStandbyClusterChangePlaces()
       throws IOException, InterruptedException, SQLException {
-    assumeTrue(
-        PatroniHosts.installed(), "apt-get install patroni etcd-server python3-etcd postgresql");
     Path east = Files.createDirectory(directory.resolve("east"));
     Path west = Files.createDirectory(directory.resolve("west"));
     try (PatroniHosts main = new PatroniHosts(east, "n1", "n2");
@@ -179,6 +180,45 @@ class PatroniIT {
             assertThat(writers.together()).as("whoever took writes together").isEmpty();
           }
         }
+      }
+    }
+  }
+
+  /** By hand, as docs/patroni.md has it. */
+  @Test
+  void aStandbyClusterIsPublishedOnceItTakesThePlaceOfALostOne()
+      throws IOException, InterruptedException, SQLException {
+    Path east = Files.createDirectory(directory.resolve("east"));
+    Path west = Files.createDirectory(directory.resolve("west"));
+    try (PatroniHosts main = new PatroniHosts(east, "n1");
+        ControlRoom room = new ControlRoom(directory.resolve("room"))) {
+      await("the main cluster", () -> main.well().size() == 1);
+      Map<String, Object> follows = Map.of("host", PatroniHosts.host("n1"), "port", main.port());
+      try (PatroniHosts standby = new PatroniHosts(west, follows, "w4");
+          Observer observer = observer(room, main, standby)) {
+        await("the standby cluster", () -> standby.well().size() == 1);
+        declare(room, LAB, main);
+        declare(room, "west", standby);
+        room.execute("update cluster set patroni = ? where name = ?", main.api(), LAB);
+        room.execute("update cluster set patroni = ? where name = 'west'", standby.api());
+        observer.start();
+        await("it is published", () -> !room.texts(PUBLISHED, LAB).isEmpty());
+        main.kill("n1");
+        main.kill("etcd");
+
+        standby.editConfig("standby_cluster=null");
+        await("its primary is published", () -> !room.texts(PUBLISHED, "west").isEmpty());
+
+        main.startEtcd();
+        main.editConfig(
+            "standby_cluster.host=" + PatroniHosts.host("w4"),
+            "standby_cluster.port=" + standby.port());
+        main.start("n1");
+        await("the old one follows", main::standsBy);
+        await(
+            "it misses no primary", () -> observer.view(LAB).diagnosis().kind() == Kind.FOLLOWING);
+        await("nobody is led there", () -> room.texts(PUBLISHED, LAB).isEmpty());
+        assertThat(room.published("west")).isEqualTo("w4");
       }
     }
   }
