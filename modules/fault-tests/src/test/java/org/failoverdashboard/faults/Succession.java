@@ -1,7 +1,9 @@
 package org.failoverdashboard.faults;
 
+import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.lab.LabNode;
 
 /**
  * A leader that is a process of its own and waits at one moment of its plan, and the observer in
@@ -38,13 +40,18 @@ final class Succession implements AutoCloseable {
 
   private void lead() {
     lab.await(
-        "the child sees every node",
-        () ->
-            leader.told().stream().filter(told -> told.type().equals("node.state_changed")).count()
-                >= lab.cluster.nodes().size());
+        "the child sees every node", () -> lab.cluster.nodes().stream().allMatch(this::isSeen));
     heir.observer().standsAside(true);
     lab.room.expireLease();
     lab.await("the child leads", () -> lab.room.leader().equals(CHILD));
+  }
+
+  /** The first probes of a new JVM may be late, and a primary never seen is not replaced. */
+  private boolean isSeen(LabNode node) {
+    return leader.told().stream()
+        .filter(told -> told.type().equals("node.state_changed"))
+        .filter(told -> told.reason().startsWith(node.name() + ":"))
+        .anyMatch(told -> told.payload().matches(".*to=(PRIMARY|STREAMING|LAGGING).*"));
   }
 
   Seat heir() {
@@ -111,7 +118,15 @@ final class Succession implements AutoCloseable {
   }
 
   void awaitTheMoment() {
-    lab.await("the leader is at " + moment, hold::reached);
+    try {
+      lab.await("the leader is at " + moment, hold::reached);
+    } catch (AssertionError late) {
+      String told =
+          leader.told().stream()
+              .map(it -> "child told " + it.type() + ": " + it.reason())
+              .collect(Collectors.joining("\n"));
+      throw new AssertionError(late.getMessage() + told, late);
+    }
   }
 
   private void inherit() {
