@@ -142,3 +142,6 @@ function short(value, whole = false) {
   if (whole || value >= 100 || Number.isInteger(value)) return String(Math.round(value));
   return value.toFixed(1);
 }
+
+/** A reason comes with or without its full stop; something is to follow it. */
+export const ended = (reason) => (/[.!?]$/.test(reason) ? reason : `${reason}.`);

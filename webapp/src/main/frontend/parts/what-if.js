@@ -1,7 +1,7 @@
 // What the program would do if the primary, or a whole region, were lost now: it asks the same rules that decide.
 
 import { h, show } from "../lib/dom.js";
-import { bytes, duration, since } from "../lib/format.js";
+import { bytes, duration, ended, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { ask, clusterPath, regionPath } from "../lib/links.js";
 import { diagnosisLook } from "../lib/words.js";
@@ -66,7 +66,7 @@ export class WhatIf {
 export function explained({ decision, estimate, why_first: why, acts_in_ms: actsIn, writes_wait: waits }) {
   return [
     h("p", { "data-key": "outcome", class: "outcome", "data-outcome": decision.outcome }, badge(outcomeLook(decision, actsIn)), " ", headline(decision)),
-    h("p", { "data-key": "reason" }, decision.reason, h("span", { class: "quiet" }, " Rule ", h("code", null, decision.rule), ".")),
+    h("p", { "data-key": "reason" }, ended(decision.reason), h("span", { class: "quiet" }, " Rule ", h("code", null, decision.rule), ".")),
     waits && h("p", { class: "doubt", "data-key": "writes-wait" }, `No write would be confirmed then: ${waits}.`),
     h("dl", { class: "risk", "data-key": "risk" }, risk(decision), takes(estimate)),
     ...(list("Blocked by", decision.vetoes, veto) || []),

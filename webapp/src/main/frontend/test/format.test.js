@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import test from "node:test";
-import { ago, bytes, calendar, duration, millis, moment, ROUND_MS, stamp, utc } from "../lib/format.js";
+import { ago, bytes, calendar, duration, ended, millis, moment, ROUND_MS, stamp, utc } from "../lib/format.js";
 
 test("bytes in PostgreSQL's units", () => {
   assert.deepEqual([0, 512, 16_800, 3_250_586, null].map(bytes), ["0 B", "512 B", "16.4 kB", "3.1 MB", "–"]);
@@ -59,4 +59,8 @@ test("what is drawn anew when the zone or the day changes", () => {
   const noon = new Date(2026, 10, 24, 12).getTime();
   assert.equal(calendar(noon), calendar(noon + 3_600_000));
   assert.notEqual(calendar(noon), calendar(noon + 86_400_000));
+});
+
+test("a reason has one full stop", () => {
+  assert.deepEqual(["it is dead", "It is dead."].map(ended), ["it is dead.", "It is dead."]);
 });
