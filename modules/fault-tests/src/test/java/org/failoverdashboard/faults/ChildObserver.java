@@ -72,9 +72,18 @@ final class ChildObserver implements AutoCloseable {
     process.signal(Signal.CONT);
   }
 
+  /** Whether it has seen enough of the lab's cluster to replace its primary. */
+  boolean isReady() {
+    return lines().contains(ObserverProcess.READY);
+  }
+
   List<Told> told() {
+    return lines().stream().filter(Told::isLine).map(Told::parse).toList();
+  }
+
+  private List<String> lines() {
     try {
-      return Files.readAllLines(log).stream().filter(Told::isLine).map(Told::parse).toList();
+      return Files.readAllLines(log);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

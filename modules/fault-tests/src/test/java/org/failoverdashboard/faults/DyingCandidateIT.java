@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
+import org.failoverdashboard.lab.fixture.Nodes;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -97,6 +99,11 @@ class DyingCandidateIT extends OwnLab {
       old.server().killHost();
       lab.await("somebody is promoted", hold::reached);
       chosen = lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
+      // One that was seen before its standbys were with it is replaced by an operator only.
+      NodeId id = Nodes.node(chosen).id();
+      lab.await(
+          "its standbys are seen to hold all",
+          () -> lab.seats().getFirst().observer().knowsWhatIsHeld(FaultLab.CLUSTER, id));
 
       chosen.server().killHost();
       hold.letItBeRecorded();

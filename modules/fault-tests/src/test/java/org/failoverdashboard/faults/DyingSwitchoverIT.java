@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
+import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Tag;
@@ -90,9 +91,10 @@ class DyingSwitchoverIT extends OwnLab {
   @ValueSource(booleans = {false, true})
   @Tag("long")
   void killedTogetherWithTheControlDatabaseItIsUndoneByTheOther(boolean recorded) {
+    String noted = "select name from node join node_upstream on node_id = id";
     lab.await(
         "it is known what the standbys stream from",
-        () -> lab.room.text("select count(*) from node_upstream").equals("2"));
+        () -> lab.standbys().stream().map(LabNode::name).allMatch(lab.room.texts(noted)::contains));
     Replaced before = Replaced.from(lab);
     try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
       order(succession.heir());

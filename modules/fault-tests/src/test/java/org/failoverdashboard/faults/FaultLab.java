@@ -451,11 +451,11 @@ final class FaultLab implements AutoCloseable {
                         : node.isPrimary()
                             ? " primary"
                             : node.server().isRunning() ? " standby" : " down"));
-    return Stream.of(
-            Stream.of("published " + room.published(CLUSTER) + ", leader " + room.leader()),
-            nodes,
-            diagnoses,
-            events)
+    String records =
+        room.server().isRunning()
+            ? "published " + room.published(CLUSTER) + ", leader " + room.leader()
+            : "the control database is down";
+    return Stream.of(Stream.of(records), nodes, diagnoses, events)
         .flatMap(lines -> lines)
         .reduce("", (one, other) -> one + other + "\n");
   }

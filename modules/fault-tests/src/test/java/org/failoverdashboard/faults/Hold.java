@@ -65,7 +65,7 @@ final class Hold implements AutoCloseable {
           end if;
           return new;
         end $$;
-        create trigger hold %s for each row when (%s) execute function hold()
+        create or replace trigger hold %s for each row when (%s) execute function hold()
         """
             .formatted(observer, NODE, LOCK, moment.when, moment.condition));
   }

@@ -25,6 +25,7 @@ import org.failoverdashboard.monitoring.internal.redis.RedisLiveStore;
 import org.failoverdashboard.regions.api.edits.InventoryEditor.PauseOrdered;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.UuidV7;
@@ -125,12 +126,18 @@ final class Observer implements AutoCloseable {
 
   /** Whether it saw standbys hold all that the primary confirmed before they were waited for. */
   boolean knowsWhatIsHeld(String cluster) {
+    NodeId primary = cluster(cluster).primary();
+    return primary != null && knowsWhatIsHeld(cluster, primary);
+  }
+
+  /** The same of a primary that need not be published. */
+  boolean knowsWhatIsHeld(String cluster, NodeId primary) {
     return monitoring
         .watches()
         .cluster(cluster(cluster).id())
-        .flatMap(seen -> seen.observations().primary())
+        .flatMap(seen -> seen.observations().node(primary))
         .flatMap(NodeObservations::lastKnown)
-        .filter(state -> state.waitsSince() == null)
+        .filter(state -> !state.inRecovery() && state.waitsSince() == null)
         .isPresent();
   }
 

@@ -6,6 +6,9 @@ import java.util.concurrent.CountDownLatch;
 
 /** An observer in a JVM of its own, so that it can be killed and stopped as a process is. */
 final class ObserverProcess {
+  /** One look at each server does not show that the standbys hold what was confirmed before. */
+  static final String READY = "ready";
+
   private ObserverProcess() {}
 
   /** Takes the file of its settings; prints what it tells. */
@@ -20,6 +23,10 @@ final class ObserverProcess {
               System.out.flush();
             })) {
       observer.start();
+      while (!observer.sees(FaultLab.CLUSTER) || !observer.knowsWhatIsHeld(FaultLab.CLUSTER)) {
+        Thread.sleep(20);
+      }
+      System.out.println(READY);
       new CountDownLatch(1).await();
     }
   }

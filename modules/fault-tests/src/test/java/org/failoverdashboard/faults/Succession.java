@@ -3,7 +3,6 @@ package org.failoverdashboard.faults;
 import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.faults.Hold.Moment;
-import org.failoverdashboard.lab.LabNode;
 
 /**
  * A leader that is a process of its own and waits at one moment of its plan, and the observer in
@@ -39,19 +38,10 @@ final class Succession implements AutoCloseable {
   }
 
   private void lead() {
-    lab.await(
-        "the child sees every node", () -> lab.cluster.nodes().stream().allMatch(this::isSeen));
+    lab.await("the child knows the cluster", leader::isReady);
     heir.observer().standsAside(true);
     lab.room.expireLease();
     lab.await("the child leads", () -> lab.room.leader().equals(CHILD));
-  }
-
-  /** The first probes of a new JVM may be late, and a primary never seen is not replaced. */
-  private boolean isSeen(LabNode node) {
-    return leader.told().stream()
-        .filter(told -> told.type().equals("node.state_changed"))
-        .filter(told -> told.reason().startsWith(node.name() + ":"))
-        .anyMatch(told -> told.payload().matches(".*to=(PRIMARY|STREAMING|LAGGING).*"));
   }
 
   Seat heir() {
