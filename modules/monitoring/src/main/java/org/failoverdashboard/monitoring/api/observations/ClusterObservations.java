@@ -64,7 +64,13 @@ public record ClusterObservations(
   }
 
   public Optional<NodeObservations> node(NodeId id) {
-    return nodes.stream().filter(seen -> seen.node().id().equals(id)).findFirst();
+    // No stream: this is asked dozens of times for each diagnosis.
+    for (NodeObservations seen : nodes) {
+      if (seen.node().id().equals(id)) {
+        return Optional.of(seen);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The published primary; empty when the cluster has none. */
