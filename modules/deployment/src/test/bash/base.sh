@@ -10,7 +10,8 @@ for program in bash sh env cat chmod install ls mkdir readlink rm tar gzip; do
 done
 # What Java is linked with besides.
 for library in libdl.so.2 libm.so.6 libpthread.so.0 librt.so.1 libresolv.so.2 libnss_files.so.2 libnss_dns.so.2; do
-  file=$(ldconfig -p | awk -v name="$library" '$1 == name { print $NF; exit }')
+  # Read to its end: ldconfig would fail on a pipe that was closed.
+  file=$(ldconfig -p | awk -v name="$library" '$1 == name && !found++ { print $NF }')
   [ -z "$file" ] || [ -e "$1$file" ] || install -D "$(readlink -f "$file")" "$1$file"
 done
 mkdir -p "$1/etc" "$1/tmp" "$1/proc" "$1/sys" "$1/dev"
