@@ -1,0 +1,74 @@
+package org.failoverdashboard.web.log;
+
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.spi.AfterDeploymentValidation;
+import jakarta.enterprise.inject.spi.BeforeShutdown;
+import jakarta.enterprise.inject.spi.Extension;
+import java.util.List;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import org.eclipse.microprofile.metrics.Counter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hears each error that is written into the log.
+ *
+ * <p>An extension of CDI, since Liberty starts the singletons of EJB before it tells any bean that
+ * the application begins; and what is wrong with their settings they say at their start.
+ */
+public class ErrorListener implements Extension {
+  private static final Logger ALL = Logger.getLogger("");
+
+  private final ErrorGroups groups = new ErrorGroups();
+  private final Handler lines = new Lines();
+  private @Nullable Counter counter;
+  private long uncounted;
+
+  /** Must write no line itself. */
+  private final class Lines extends Handler {
+    private final SimpleFormatter format = new SimpleFormatter();
+
+    @Override
+    public void publish(LogRecord line) {
+      if (ErrorGroups.counts(line)) {
+        groups.add(line, format.formatMessage(line));
+        count();
+      }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
+  }
+
+  void begin(@Observes AfterDeploymentValidation deployed) {
+    ALL.addHandler(lines);
+  }
+
+  void end(@Observes BeforeShutdown ending) {
+    ALL.removeHandler(lines);
+  }
+
+  /** The last seen first. */
+  public List<ErrorGroups.Group> groups() {
+    return groups.all();
+  }
+
+  /** With those that were written before there were metrics. */
+  public synchronized void countBy(Counter errors) {
+    errors.inc(uncounted);
+    counter = errors;
+  }
+
+  private synchronized void count() {
+    if (counter == null) {
+      uncounted++;
+    } else {
+      counter.inc();
+    }
+  }
+}
