@@ -6,11 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.failoverdashboard.web.fleet.Await;
 import org.failoverdashboard.web.system.Inbox;
+import org.failoverdashboard.web.system.Rest;
 import org.failoverdashboard.web.system.RunningSystem;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +50,15 @@ final class AlertsPageIT {
 
   private final RunningSystem system = RunningSystem.get();
   private final List<String> sent = new CopyOnWriteArrayList<>();
+
+  /** What a failed test leaves would fail the next one. */
+  @AfterEach
+  void forget() throws IOException, InterruptedException {
+    Rest rest = new Rest(system.program().program());
+    rest.put("/alerting/routes", "0", "[]");
+    rest.delete("/alerting/channels/alerts", "0");
+    rest.delete("/alerting/channels/lead", "0");
+  }
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
@@ -170,10 +183,11 @@ final class AlertsPageIT {
     assertThat(reader.scrollsSideways()).isFalse();
 
     JsonNode known = system.program().client().get("/api/v1/alerts");
-    assertThat(known.path("open").valueStream())
+    // It is over by itself once the old primary is back.
+    assertThat(Stream.of("open", "ended").flatMap(list -> known.path(list).valueStream()))
         .filteredOn(it -> it.path("key").asText().equals(key))
         .extracting(it -> it.at("/acknowledged/by").asText())
-        .containsExactly("admin");
+        .containsOnlyOnce("admin");
     assertThat(known.at("/silences/0/matching/clusters/0").asText()).isEqualTo("orders");
     assertThat(known.at("/silences/0/matching/kinds/0").asText()).isEqualTo("failover");
     reader.find("[data-do=end-silence]").press("Enter");

@@ -72,6 +72,9 @@ final class BadInputIT extends OneReader {
   private void enter(String name, String value) {
     if ((Boolean) reader.field(name).evaluate("field => field.matches('select')")) {
       reader.field(name).selectOption(value);
+    } else if (reader.field(name).isHidden()) {
+      // Behind a chooser; without scripts it is typed.
+      reader.field(name).evaluate("(field, text) => { field.value = text; }", value);
     } else {
       reader.field(name).fill(value);
     }

@@ -246,13 +246,14 @@ final class OnCallIT extends OneReaderOfFaults {
   @Test
   @Tag("long")
   void whatFailsOverByItselfLaterSaysWhenAndCanBeDoneNow() {
-    coolDown(Duration.ofHours(1));
     try {
       reader.signIn("/").awaitLive();
       LabNode first = system.orders().primary().orElseThrow();
       first.server().killHost();
       assertThat(reader.find("#incidents article:has-text('" + first.name() + " →')")).isVisible();
       system.program().awaitHealthy();
+      // Not before: the failover of another test would hold back the first one.
+      coolDown(Duration.ofHours(1));
       LabNode second = system.orders().primary().orElseThrow();
       second.server().killHost();
 
