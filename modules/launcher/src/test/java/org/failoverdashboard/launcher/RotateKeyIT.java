@@ -241,7 +241,7 @@ class RotateKeyIT {
 
     assertThatThrownBy(this::reseal)
         .hasMessageContaining(
-            "orders-eu (passwords of nodes), orders-eu (upstreams of standbys), chat (addresses of alerts).");
+            "orders/orders-eu (passwords of nodes), orders/orders-eu (upstreams of standbys), chat (addresses of alerts).");
   }
 
   @Test

@@ -37,15 +37,23 @@ public final class SecretKeyRotation {
    */
   private record Sealed(String what, String table, String context, String column, String owner) {}
 
-  private static final String OF_NODE =
-      "coalesce((select node.name from node where node.id = node_id), node_id::text)";
+  /** A node's name is its own within its cluster only; one that was deleted has none. */
+  private static final String NODE =
+      """
+      coalesce((select cluster.name || '/' || named.name
+                from node named join cluster on cluster.id = named.cluster_id
+                where named.id = %1$s), %1$s::text)\
+      """;
+
+  private static final String OF_NODE = NODE.formatted("node_id");
 
   /** How many a refusal names: with a wrong key it is about all there are. */
   private static final int NAMED = 5;
 
   private static final List<Sealed> ALL =
       List.of(
-          new Sealed("passwords of nodes", "node", "id", "password_encrypted", "name"),
+          new Sealed(
+              "passwords of nodes", "node", "id", "password_encrypted", NODE.formatted("node.id")),
           new Sealed("passwords for Patroni", "cluster", "id", "patroni_password", "name"),
           new Sealed("upstreams of cut standbys", "failover_step", "node_id", "upstream", OF_NODE),
           new Sealed("upstreams of standbys", "node_upstream", "node_id", "upstream", OF_NODE),
