@@ -86,7 +86,7 @@ final class PromotionChecks {
               "{node} lacks the replication slot {name}: were it the primary, the standby of that"
                   + " slot could not stream from it, and commits would wait.",
               "Let the program's user make slots, and max_replication_slots leave room for them"
-                  + " there: it keeps them on every node then.",
+                  + " there, which takes a restart: it keeps them on every node then.",
               "{value}"),
           new ReadinessCheck(
               "not-followed-synchronous",

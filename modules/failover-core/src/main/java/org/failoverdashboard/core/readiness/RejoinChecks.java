@@ -47,7 +47,7 @@ final class RejoinChecks {
               "{node} lacks the replication slot {name}: were it the primary, the standby of that"
                   + " slot would stream from it without one, or not at all.",
               "Let the program's user make slots, and max_replication_slots leave room for them"
-                  + " there: it keeps them on every node then.",
+                  + " there, which takes a restart: it keeps them on every node then.",
               "{value}"),
           new ReadinessCheck(
               "not-followed",
