@@ -78,7 +78,7 @@ class DyingCandidateIT extends OwnLab {
     try (Succession succession = Succession.at(lab, Moment.PUBLISH)) {
       before.primary().server().killHost();
       succession.awaitTheMoment();
-      chosen = lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
+      chosen = promoted();
 
       chosen.server().killHost();
       succession.dieBeforeTheRecord();
@@ -92,18 +92,24 @@ class DyingCandidateIT extends OwnLab {
     lab.assertTerm(before.term() + 1);
   }
 
+  /** One that dies when it was seen without its standbys is replaced by an operator only. */
+  private LabNode promoted() {
+    LabNode chosen =
+        lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
+    NodeId id = Nodes.node(chosen).id();
+    lab.await(
+        "its standbys are seen to hold all",
+        () -> lab.seats().getFirst().observer().knowsWhatIsHeld(FaultLab.CLUSTER, id));
+    return chosen;
+  }
+
   private LabNode promotedAndDead() {
     LabNode old = lab.primary();
     LabNode chosen;
     try (Hold hold = new Hold(lab.room, "one", Moment.PUBLISH)) {
       old.server().killHost();
       lab.await("somebody is promoted", hold::reached);
-      chosen = lab.cluster.nodes().stream().filter(LabNode::isPrimary).findFirst().orElseThrow();
-      // One that was seen before its standbys were with it is replaced by an operator only.
-      NodeId id = Nodes.node(chosen).id();
-      lab.await(
-          "its standbys are seen to hold all",
-          () -> lab.seats().getFirst().observer().knowsWhatIsHeld(FaultLab.CLUSTER, id));
+      chosen = promoted();
 
       chosen.server().killHost();
       hold.letItBeRecorded();
