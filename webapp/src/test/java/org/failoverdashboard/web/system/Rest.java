@@ -58,7 +58,8 @@ public final class Rest {
     return send(to(path).header("Content-Type", type).POST(BodyPublishers.ofString(body)));
   }
 
-  Answer put(String path, String version, String json) throws IOException, InterruptedException {
+  public Answer put(String path, String version, String json)
+      throws IOException, InterruptedException {
     return send(
         to(path)
             .header("Content-Type", "application/json")
