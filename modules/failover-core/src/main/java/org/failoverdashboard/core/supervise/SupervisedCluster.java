@@ -70,6 +70,12 @@ public final class SupervisedCluster {
   /** Told by an observer that led before, to be taken over. */
   private final AtomicReference<@Nullable ToldIncident> inherited = new AtomicReference<>();
 
+  /**
+   * Told here, and then put aside for that of a failover which another leader had begun. The
+   * records keep one incident of a cluster, so that nobody else may know of it.
+   */
+  private @Nullable ToldIncident aside;
+
   /** Ended here last; who read the records before that may still offer it. */
   private @Nullable UUID ended;
 
@@ -237,6 +243,9 @@ public final class SupervisedCluster {
   private OpenIncident resumed(UUID id, String primary, OptionalLong sinceNanos) {
     if (incident != null) {
       keepOwn(incident);
+      if (incident.told() && !incident.id().equals(id)) {
+        aside = new ToldIncident(incident.id(), cluster, incident.primary());
+      }
     }
     OpenIncident open =
         new OpenIncident(id, name(), primary, "", sinceNanos, means.observer(), means.emitter());
@@ -327,6 +336,9 @@ public final class SupervisedCluster {
 
   private void end(OpenIncident open) {
     ended = open.id();
+    if (aside != null && aside.id().equals(ended)) {
+      aside = null;
+    }
     if (open.kept()) {
       forget(new ToldIncident(open.id(), cluster, open.primary()));
     }
@@ -346,11 +358,16 @@ public final class SupervisedCluster {
   }
 
   /**
-   * Takes over what an earlier leader told, unless there is something of our own to tell of. The
-   * records are read while a failover runs, too, and have its incident until its end.
+   * Takes over what an earlier leader told, or what was put aside, unless there is something of our
+   * own to tell of. The records are read while a failover runs, too, and have its incident until
+   * its end.
    */
   void inherit() {
     ToldIncident recorded = inherited.getAndSet(null);
+    if (recorded == null && incident == null) {
+      recorded = aside;
+      aside = null;
+    }
     if (recorded != null && recorded.id().equals(ended)) {
       forget(recorded);
       return;

@@ -312,6 +312,30 @@ class ClusterSupervisorTest {
     assertThat(room.records.open).isEmpty();
   }
 
+  /** A new leader may decide before it has read that a failover runs. */
+  @Test
+  void itsOwnIncidentEndsWithTheFailoverThatItCarriesOn() throws InterruptedException {
+    ClusterSupervisor supervisor = room.supervisor();
+    room.records.down.add("claim");
+    supervisor.consider();
+    UUID own = room.told.getFirst().incident();
+    room.records.down.clear();
+    room.records.open.clear(); // the place was taken
+    room.passes(Duration.ofSeconds(1));
+    supervisor.carryOn(room.claim());
+    supervisor.consider();
+    assertThat(room.records.log).endsWith("completed");
+
+    room.seen = TestCluster.healthy();
+    supervisor.consider();
+    supervisor.consider();
+
+    assertThat(room.told)
+        .filteredOn(event -> event.type().equals("incident.recovered"))
+        .singleElement()
+        .satisfies(event -> assertThat(event.incident()).isEqualTo(own));
+  }
+
   @Test
   void whatIsToldIsRecordedUntilItHasEnded() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);

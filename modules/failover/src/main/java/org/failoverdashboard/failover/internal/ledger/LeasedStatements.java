@@ -147,8 +147,7 @@ public final class LeasedStatements {
 
   private static LedgerException explained(SQLException failure) {
     if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
-      String reason = "another observer has recorded it: " + failure.getMessage();
-      return new LedgerException(NOT_LEADING, reason, failure);
+      return new LedgerException(NOT_LEADING, "another observer has recorded it", failure);
     }
     String message = String.valueOf(failure.getMessage());
     return new LedgerException(UNAVAILABLE, "the control database: " + message, failure);
