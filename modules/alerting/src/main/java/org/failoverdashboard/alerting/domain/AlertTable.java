@@ -570,7 +570,8 @@ public final class AlertTable {
     return "%s took over from %s: %s without writes, %s"
         .formatted(
             incident.newPrimary(),
-            incident.oldPrimary(),
+            // Whoever told the beginning may have died before that was stored.
+            Objects.requireNonNullElse(incident.oldPrimary(), "the lost primary"),
             Amounts.time(Duration.ofMillis(Objects.requireNonNullElse(incident.rtoMs(), 0L))),
             lost(incident));
   }
