@@ -101,7 +101,7 @@ public class HaproxyAgent {
         if (!told) {
           LOG.log(
               Level.WARNING,
-              "HAProxy's agent checks are not answered yet: port {0} of {1} cannot be used ({2})."
+              "Agent checks of HAProxy are not answered yet: port {0} of {1} cannot be used ({2})."
                   + " It is tried again. FAILOVER_AGENT_PORT names another one, 0 none.",
               Integer.toString(port),
               host,
