@@ -182,6 +182,10 @@ final class Fleet {
         .filter(observer -> !observer.liberty().isRunning())
         .forEach(observer -> observer.liberty().start());
     observers.forEach(observer -> observer.liberty().awaitReady(START_LIMIT));
+    // What they say may be of the time before a switchover that has just ended.
+    await.until(
+        "the old primary to rejoin",
+        () -> orders.nodes().stream().filter(LabNode::isPrimary).count() == 1);
     for (FleetObserver observer : observers) {
       await.until(
           observer + " to say that " + ORDERS + " is healthy",
