@@ -39,6 +39,14 @@
   <!-- Beans are found in the archives that ask for it by a beans.xml: scanning all libraries costs seconds at start. -->
   <cdi enableImplicitBeanArchives="false"/>
 
+  <!--
+    A timer whose call has failed twice, as it may while the control database is away, would rest for five minutes: and with it
+    orders, rejoins and failovers that are to be carried on (Liberty's manual, "Configuring Enterprise JavaBeans timer service").
+  -->
+  <ejbContainer>
+    <timerService nonPersistentRetryInterval="1s"/>
+  </ejbContainer>
+
   <config updateTrigger="${config.trigger}" monitorInterval="1s"/>
   <applicationMonitor updateTrigger="disabled" dropinsEnabled="false"/>
   <applicationManager startTimeout="3m" stopTimeout="20s"/>
