@@ -6,6 +6,7 @@ import static org.failoverdashboard.lab.network.LinkFault.SILENT;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
 import org.failoverdashboard.failover.api.Operation;
 import org.failoverdashboard.failover.api.OrderService.Request;
 import org.failoverdashboard.faults.Hold.Moment;
@@ -97,6 +98,8 @@ class DyingSwitchoverIT extends OwnLab {
         () -> lab.standbys().stream().map(LabNode::name).allMatch(lab.room.texts(noted)::contains));
     Replaced before = Replaced.from(lab);
     try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
+      // Until then the heir believes that it leads, and would try to carry the switchover on.
+      lab.pauseShortly(LeaseBelief.TTL);
       order(succession.heir());
       succession.dieWithTheDatabase(recorded);
       lab.pauseShortly(Duration.ofSeconds(50));
