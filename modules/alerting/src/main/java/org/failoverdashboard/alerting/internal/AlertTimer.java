@@ -45,7 +45,7 @@ public class AlertTimer {
     timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("alerts", false));
   }
 
-  /** The server calls a timer that failed only minutes later, and nobody hears of anything then. */
+  /** What fails is tried again when it is due the next time. */
   @Timeout
   void due() {
     long begun = time.nanoTime();
