@@ -38,6 +38,7 @@ final class LargeDirectoryIT {
 
   private static final int FIRST = 20;
   private static final int MEASURED = 200;
+  private static final Duration BOUND = Duration.ofMillis(300);
 
   /** Two of fifty have rights. */
   private static List<String> divisions() {
@@ -49,7 +50,7 @@ final class LargeDirectoryIT {
   }
 
   @Test
-  void everybodyHasTheRightsOfTheDivision(@TempDir Path directory) throws Exception {
+  void everybodyHasTheRightsOfTheDivisionAtOnce(@TempDir Path directory) throws Exception {
     try (OpenLdap people = OpenLdap.start(directory, entries())) {
       Program program = CompanyProgram.started(directory.resolve("program"), people.environment());
       try {
@@ -60,7 +61,6 @@ final class LargeDirectoryIT {
     }
   }
 
-  /** The time is told and not judged: other tests run beside this one. */
   private static void measure(Program program) throws Exception {
     List<Long> taken = new ArrayList<>();
     for (int person = 0; taken.size() < FIRST + MEASURED; person++) {
@@ -83,6 +83,7 @@ final class LargeDirectoryIT {
         TEAMS + DEPARTMENTS + DIVISIONS.size(),
         millis(sorted.get(MEASURED / 2)),
         millis(sorted.get(MEASURED * 95 / 100)));
+    assertThat(Duration.ofNanos(sorted.get(MEASURED * 95 / 100))).isLessThanOrEqualTo(BOUND);
   }
 
   private static Set<String> granted(Browser browser) throws Exception {
