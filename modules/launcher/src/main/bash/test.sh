@@ -142,7 +142,7 @@ run_tests() {
     "") options=("-DexcludedGroups=slow,long") ;;
     --slow) options=(-Dgroups=slow -DexcludedGroups=long) ;;
     --all) options=(-DexcludedGroups=long) ;;
-    --long) options=(-DexcludedGroups=bench "-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
+    --long) options=(-DexcludedGroups= "-Dtest.limit=12 h" -Dtests.limit.seconds=0) ;;
     --mutation)
       run_mutations
       return

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * page comes from the server, its messages from here, so that nothing but the browser is measured.
  */
 @Tag("long")
-@Tag("bench") // in no tier: beside other tests it would measure them
 final class PagesBenchIT {
   private static final int COUNT = 1_000;
   private static final int LOADS = 5;
