@@ -32,7 +32,6 @@ import org.failoverdashboard.core.supervise.orders.Orders;
 import org.failoverdashboard.core.supervise.orders.PatroniRun;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -257,7 +256,7 @@ public final class ClusterSupervisor {
     }
     long token = means.leadership().token();
     patroni.withdraw(seen.observations(), token);
-    Snapshot snapshot = situation.snapshot(seen);
+    Snapshot snapshot = situation.routine(seen);
     Decision decision = followed(snapshot, permitted(snapshot.decide(), seen), seen);
     decisions.decided(snapshot, decision);
     boolean lost = tendFollowers(snapshot, decision, token);
@@ -280,6 +279,10 @@ public final class ClusterSupervisor {
           Duration forOthers = situation.forOthers(seen.observations().cluster());
           if (forOthers.isPositive()) {
             means.time().sleep(forOthers);
+            return Next.AT_ONCE;
+          }
+          if (!situation.stillHolds(snapshot)) {
+            situation.madeRoom(cluster);
             return Next.AT_ONCE;
           }
           failOver(means.emitter().newId(), snapshot, decision, token);
@@ -353,11 +356,8 @@ public final class ClusterSupervisor {
             .map(NodeObservations::node)
             .toList();
     means.watches().look(cluster, witnesses, TESTIMONY);
-    long asking =
-        means.watches().all().stream()
-            .filter(other -> other.diagnosis().kind() == Kind.PRIMARY_SUSPECTED)
-            .count();
-    long pause = BETWEEN_QUESTIONS.multipliedBy(Math.clamp(asking, 1, MOST_ASKING)).toNanos();
+    long asking = Math.clamp(situation.suspected(), 1, MOST_ASKING);
+    long pause = BETWEEN_QUESTIONS.multipliedBy(asking).toNanos();
     long now = time.nanoTime();
     asksAgain = now + Math.max(pause, Math.min(untilLimit(seen, now), BEFORE_LIMIT.toNanos()));
     return Next.AT_ONCE;

@@ -8,7 +8,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Progress;
@@ -56,6 +58,22 @@ class ClusterSupervisorTest {
     room.passes(Precedence.HELD.plusMillis(1));
     supervisor.consider();
     assertThat(room.records.log).startsWith("claim").endsWith("completed");
+  }
+
+  @Test
+  void noFailoverBeginsOnASharedLookAtAFleetThatHasFailedSince() throws InterruptedException {
+    Situation situation = room.situation();
+    room.fleet.addAll(TestFleet.scattered(60).seen());
+    situation.routine(room.observed());
+    room.fleet.clear();
+    room.fleet.addAll(TestFleet.scattered(60).failing(IntStream.range(0, 60).toArray()).seen());
+    ClusterSupervisor supervisor = room.supervisor(situation);
+
+    assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
+    supervisor.consider();
+
+    assertThat(room.records.log).doesNotContain("claim");
+    assertThat(room.toldTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
   }
 
   @Test

@@ -74,6 +74,9 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   public List<Region> regions = List.of();
   public boolean blind;
 
+  /** How often the whole fleet was asked for. */
+  public int fleetLooks;
+
   /** How often something was begun with several servers at once. */
   int begun;
 
@@ -182,6 +185,7 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
 
   @Override
   public List<ClusterObserved> all() {
+    fleetLooks++;
     return fleet.isEmpty() ? cluster(seen.cluster().id()).stream().toList() : fleet;
   }
 

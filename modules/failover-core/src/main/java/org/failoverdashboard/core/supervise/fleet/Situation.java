@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
@@ -21,6 +22,7 @@ import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.PromotedNode;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -38,7 +40,29 @@ public final class Situation {
 
   private static final int MOST_DOUBLINGS = 3;
 
+  /**
+   * While a region is lost, many clusters are decided on many times a second, and a look at the
+   * fleet diagnoses all of them. So one look serves for a millisecond for every so many clusters,
+   * and looking takes the same share of a core in every fleet. No failover begins on a shared look.
+   */
+  private static final int CLUSTERS_A_MILLISECOND = 20;
+
   private record NotFenced(String why, int failures, long untilNanos) {}
+
+  /**
+   * One look at the whole fleet, which the brake has taken in.
+   *
+   * @param suspected how many primaries are
+   * @param lostTogether of the pairs of regions that were asked about
+   */
+  private record Look(
+      FleetView fleet, long suspected, Map<List<String>, Boolean> lostTogether, long untilNanos) {
+    boolean areLostTogether(String region, @Nullable String other) {
+      return other != null
+          && lostTogether.computeIfAbsent(
+              List.of(region, other), _ -> fleet.areLostTogether(region, other));
+    }
+  }
 
   private final ClusterWatches watches;
   private final ControlDatabase database;
@@ -58,6 +82,7 @@ public final class Situation {
 
   private volatile Set<String> closed = Set.of();
   private volatile List<KnownObserver> watchers = List.of();
+  private volatile @Nullable Look lastLook;
 
   public Situation(
       ClusterWatches watches,
@@ -236,7 +261,7 @@ public final class Situation {
   /** How many have to agree that the primary of this cluster is unusable. */
   public int observersRequired(ClusterObserved seen) {
     int wanted = seen.observations().cluster().policy().observersRequired();
-    Integer electors = electors(seen);
+    Integer electors = electors(seen, this::look);
     return electors == null ? wanted : Math.min(wanted, electors);
   }
 
@@ -246,14 +271,14 @@ public final class Situation {
    * observer there is still heard. Whoever is cut off sees other regions dark as well, and must not
    * be enough by itself.
    */
-  private @Nullable Integer electors(ClusterObserved seen) {
+  private @Nullable Integer electors(ClusterObserved seen, Supplier<Look> look) {
     List<KnownObserver> silent = watchers.stream().filter(KnownObserver::silent).toList();
     if (silent.isEmpty() || !seen.diagnosis().kind().lost()) {
       return null;
     }
     String region =
         seen.observations().primary().map(primary -> primary.node().region()).orElse("");
-    FleetView fleet = brake.view(watches.all());
+    Look fleet = look.get();
     boolean heard = watchers.stream().anyMatch(it -> !it.silent() && region.equals(it.region()));
     if (heard || silent.stream().noneMatch(it -> fleet.areLostTogether(region, it.region()))) {
       return null;
@@ -268,7 +293,42 @@ public final class Situation {
   }
 
   public Snapshot snapshot(ClusterObserved seen) {
-    return snapshot(seen, votes(seen));
+    return snapshot(seen, votes(seen), this::look);
+  }
+
+  /** With the fleet as of a shared look: ask {@link #stillHolds} before a failover begins. */
+  public Snapshot routine(ClusterObserved seen) {
+    return snapshot(seen, votes(seen), this::sharedLook);
+  }
+
+  /** Whether the fleet, looked at now, means to that cluster what it did in the snapshot. */
+  public boolean stillHolds(Snapshot routine) {
+    Circumstances then = routine.circumstances();
+    Circumstances now =
+        circumstances(new ClusterObserved(routine.observations(), routine.diagnosis()), this::look);
+    return now.storm() == null && Objects.equals(now.electors(), then.electors());
+  }
+
+  /** How many primaries of the fleet are suspected, as of a shared look. */
+  public long suspected() {
+    return sharedLook().suspected();
+  }
+
+  private Look sharedLook() {
+    Look last = lastLook;
+    return last != null && time.nanoTime() - last.untilNanos() < 0 ? last : look();
+  }
+
+  private Look look() {
+    List<ClusterObserved> all = watches.all();
+    long suspected =
+        all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
+    FleetView fleet = brake.view(all);
+    brake.look(all);
+    long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
+    Look look = new Look(fleet, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
+    lastLook = look;
+    return look;
   }
 
   /**
@@ -287,12 +347,13 @@ public final class Situation {
 
   /** Without asking the other observers: answered from memory. */
   public Snapshot glance(ClusterObserved seen) {
-    return snapshot(seen, own(seen));
+    return snapshot(seen, own(seen), this::look);
   }
 
-  private Snapshot snapshot(ClusterObserved seen, List<Vote> votes) {
+  private Snapshot snapshot(ClusterObserved seen, List<Vote> votes, Supplier<Look> looks) {
+    Circumstances circumstances = circumstances(seen, looks);
     return new Snapshot(
-            seen.observations(), seen.diagnosis(), votes, circumstances(seen), time.nanoTime())
+            seen.observations(), seen.diagnosis(), votes, circumstances, time.nanoTime())
         .closing(closed);
   }
 
@@ -309,22 +370,19 @@ public final class Situation {
     }
   }
 
-  private Circumstances circumstances(ClusterObserved seen) {
+  /** The fleet is looked over only while something is wrong. */
+  private Circumstances circumstances(ClusterObserved seen, Supplier<Look> looks) {
+    Look look = seen.diagnosis().kind().lost() || brake.on() ? looks.get() : null;
     return new Circumstances(
         leadership.leading(),
         database.status().state() == ControlDatabase.State.READY,
         running.contains(seen.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
         sinceLastFailover(seen.observations().cluster().id()),
-        storm(seen),
+        look == null ? null : brake.storm().orElse(null),
         null,
         unfenced(seen.observations().cluster()),
-        electors(seen));
-  }
-
-  /** The fleet is looked over only while something is wrong. */
-  private @Nullable Storm storm(ClusterObserved seen) {
-    return seen.diagnosis().kind().lost() || brake.on() ? brake.look(watches.all()) : null;
+        look == null ? null : electors(seen, () -> look));
   }
 
   private @Nullable Duration sinceLastFailover(ClusterId cluster) {

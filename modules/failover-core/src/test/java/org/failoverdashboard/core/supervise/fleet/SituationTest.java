@@ -9,6 +9,7 @@ import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.api.Vote;
 import org.failoverdashboard.core.supervise.FakeRoom;
@@ -80,6 +81,48 @@ class SituationTest {
 
     assertThat(storm(Kind.PRIMARY_DEAD)).isNotNull();
     assertThat(storm(Kind.HEALTHY)).as("the brake is on").isNotNull();
+  }
+
+  @Test
+  void theDecisionsOfALargeFleetShareALookForAMoment() {
+    room.seen = TestCluster.dead();
+    fleet(Kind.PRIMARY_DEAD, 200, 200);
+
+    for (int decision = 0; decision < 200; decision++) {
+      assertThat(situation.routine(room.observed()).circumstances().storm()).isNotNull();
+    }
+    room.passes(Duration.ofMillis(9));
+    assertThat(situation.suspected()).isZero();
+    assertThat(room.fleetLooks).isEqualTo(1);
+
+    room.passes(Duration.ofMillis(1));
+    situation.routine(room.observed());
+    assertThat(room.fleetLooks).isEqualTo(2);
+
+    situation.snapshot(room.observed());
+    situation.glance(room.observed());
+    assertThat(room.fleetLooks).as("orders and running failovers look anew").isEqualTo(4);
+  }
+
+  @Test
+  void whoWasExcusedOnASharedLookIsAskedOnceItsRegionAnswers() {
+    room.seen = TestCluster.dead();
+    situation.observers(
+        List.of(
+            new Situation.KnownObserver("here", "us", false),
+            new Situation.KnownObserver("there", "region-alpha", true)));
+    room.fleet.add(room.observed());
+    fleet(Kind.HEALTHY, 0, 60);
+    Snapshot excused = situation.routine(room.observed());
+    assertThat(excused.circumstances().required(2)).isEqualTo(1);
+    assertThat(situation.stillHolds(excused)).isTrue();
+
+    TestCluster answering = TestCluster.healthy();
+    room.fleet.add(
+        new ClusterObserved(answering.observations(), room.diagnosisOf(answering.observations())));
+
+    assertThat(situation.stillHolds(situation.routine(room.observed()))).isFalse();
+    assertThat(situation.routine(room.observed()).circumstances().required(2)).isEqualTo(2);
   }
 
   /** The published primary is voted on anyway. */
