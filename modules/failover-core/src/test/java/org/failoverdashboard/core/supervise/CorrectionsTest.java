@@ -95,6 +95,17 @@ class CorrectionsTest {
   }
 
   @Test
+  void aFenceThatCouldNotBeRecordedIsTriedASecondLaterEachTime() throws InterruptedException {
+    stray();
+    for (int times = 0; times < 2; times++) {
+      room.records.down.add("intend to fence alpha");
+      supervisor.consider();
+      room.records.down.clear();
+      assertDoneAfter(Duration.ofSeconds(1), room.servers.log, "fence alpha");
+    }
+  }
+
+  @Test
   void anIntentThatTookASecondIsTooOldToFenceBy() throws InterruptedException {
     stray();
     room.records.afterRecord = () -> room.passes(Duration.ofSeconds(1));
@@ -144,6 +155,17 @@ class CorrectionsTest {
     assertThat(room.servers.log).containsExactly("release alpha");
   }
 
+  @Test
+  void recordsThatCannotBeReadShowNothingOfTheKind() throws InterruptedException {
+    quiesced();
+    room.records.undone.add(7L);
+    room.records.down.add("undone");
+
+    room.supervisor(new HoldsNothing()).consider();
+
+    assertThat(room.servers.log).isEmpty();
+  }
+
   private static final class HoldsNothing implements Preflight {
     @Override
     public Readiness lately(ClusterId cluster) {
@@ -169,6 +191,27 @@ class CorrectionsTest {
     supervisor.consider();
 
     assertThat(room.records.log).isEmpty();
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  /** Clients are led by what was seen last. */
+  @Test
+  void aPrimaryThatGotThemBackIsLookedAtAfterwards() throws InterruptedException {
+    quiesced();
+    room.servers.onCall = _ -> room.looked.clear();
+
+    supervisor.consider();
+
+    assertThat(room.looked).containsExactly(List.of("alpha"));
+  }
+
+  @Test
+  void whoLostTheLeaseWhileItLookedGivesNoWritersBack() throws InterruptedException {
+    quiesced();
+    room.onLook = () -> room.records.leads = 2;
+
+    supervisor.consider();
+
     assertThat(room.servers.log).isEmpty();
   }
 

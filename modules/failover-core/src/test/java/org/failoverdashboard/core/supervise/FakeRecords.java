@@ -52,6 +52,9 @@ public final class FakeRecords implements Records, Electors, Leadership {
   /** Of whom it was asked. */
   final List<NodeId> askedOf = new ArrayList<>();
 
+  /** The term of the cluster in each fence that was intended. */
+  final List<Long> fencedIn = new ArrayList<>();
+
   String lastUpstream = "host=alpha";
   public boolean firstToSay = true;
   @Nullable Claim claimed;
@@ -148,6 +151,7 @@ public final class FakeRecords implements Records, Electors, Leadership {
   @Override
   public void intendFence(Cluster cluster, Node stray, long token) throws LedgerException {
     recorded("intend to fence " + stray.name(), token);
+    fencedIn.add(cluster.term());
   }
 
   @Override
@@ -182,7 +186,8 @@ public final class FakeRecords implements Records, Electors, Leadership {
   }
 
   @Override
-  public boolean undone(ClusterId cluster, long term) {
+  public boolean undone(ClusterId cluster, long term) throws LedgerException {
+    asked("undone");
     return undone.contains(term);
   }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +80,12 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
 
   /** How often something was begun with several servers at once. */
   int begun;
+
+  /** The servers of whatever was begun and then called off. */
+  final List<List<String>> cancelled = new ArrayList<>();
+
+  /** Everything that was made of any observations. */
+  final Set<Kind> diagnoses = EnumSet.noneOf(Kind.class);
 
   /** Whatever was observed, this is made of it; null for what it means. */
   public @Nullable Kind diagnosed;
@@ -206,9 +213,12 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   /** What was seen never grows old here. */
   @Override
   public Diagnosis diagnosisOf(ClusterObservations observations) {
-    return diagnosed == null
-        ? Diagnoser.diagnose(observations, TestCluster.NOW)
-        : new Diagnosis(diagnosed, observations.cluster().primary(), "as the test says");
+    Diagnosis diagnosis =
+        diagnosed == null
+            ? Diagnoser.diagnose(observations, TestCluster.NOW)
+            : new Diagnosis(diagnosed, observations.cluster().primary(), "as the test says");
+    diagnoses.add(diagnosis.kind());
+    return diagnosis;
   }
 
   @Override
@@ -262,7 +272,9 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
       }
 
       @Override
-      public void cancel() {}
+      public void cancel() {
+        cancelled.add(nodes.stream().map(Node::name).toList());
+      }
     };
   }
 

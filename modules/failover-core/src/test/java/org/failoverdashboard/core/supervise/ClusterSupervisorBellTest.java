@@ -1,0 +1,143 @@
+package org.failoverdashboard.core.supervise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.junit.jupiter.api.Test;
+
+/** When a supervisor is woken, and what it does between two waits. */
+class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final ClusterId cluster = room.seen.cluster().id();
+  private final Situation situation = room.situation();
+  private final List<String> log = new ArrayList<>();
+  private final List<RuntimeException> failures = new ArrayList<>();
+
+  /** What happens during each wait; when nothing is left the supervisor is told to end. */
+  private final Queue<Runnable> meanwhile = new ArrayDeque<>();
+
+  private final Queue<RuntimeException> errors = new ArrayDeque<>();
+  private final ClusterSupervisor supervisor =
+      new ClusterSupervisor(
+          cluster, room.means(), situation, Preflight.NONE, (_, _) -> decided(), this);
+
+  @Override
+  public void ring() {
+    log.add("ring");
+  }
+
+  @Override
+  public void await() {
+    assertThat(log).as("it comes to an end").hasSizeLessThan(20);
+    log.add("wait");
+    if (meanwhile.isEmpty()) {
+      supervisor.end();
+    } else {
+      meanwhile.remove().run();
+    }
+  }
+
+  private void decided() {
+    log.add("decide");
+    if (!errors.isEmpty()) {
+      throw errors.remove();
+    }
+  }
+
+  @Test
+  void anOrderWakesIt() {
+    supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "beta", "maintenance"));
+
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
+  void aFailoverThatIsFoundRunningWakesIt() {
+    supervisor.carryOn(room.claim());
+
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
+  void itDecidesOnceForEachWakingUntilItIsToldToEnd() throws InterruptedException {
+    run(() -> {}, () -> {});
+
+    assertThat(log).containsExactly("wait", "decide", "wait", "decide", "wait", "ring");
+  }
+
+  @Test
+  void itDoesNotEndInTheMiddleOfAFailover() throws InterruptedException {
+    situation.failoverBegan(cluster);
+
+    run(supervisor::end, () -> situation.failoverAbandoned(cluster));
+
+    assertThat(log).containsExactly("wait", "ring", "decide", "wait");
+  }
+
+  @Test
+  void aSuspicionIsConsideredAgainWithoutAnybodyWakingIt() throws InterruptedException {
+    room.seen.fails("alpha", FailureKind.TIMED_OUT);
+
+    run(() -> {});
+
+    assertThat(log).startsWith("wait", "decide", "ring", "wait");
+  }
+
+  @Test
+  void whereAllIsWellTimeAloneWakesItAfterASecond() throws InterruptedException {
+    run(() -> {});
+    log.clear();
+
+    room.passes(Duration.ofSeconds(1).minusNanos(1));
+    supervisor.timePasses();
+    assertThat(log).isEmpty();
+
+    room.passes(Duration.ofNanos(1));
+    supervisor.timePasses();
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
+  void anObserverThatWaitsForItsWordDoesNotWaitForThatSecond() throws InterruptedException {
+    run(() -> {});
+    log.clear();
+    situation.promoting(Map.of(cluster, room.seen.node("beta").id()));
+
+    supervisor.timePasses();
+
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
+  void anErrorIsToldAndTheFailoverBeginsASecondLater() throws InterruptedException {
+    room.seen = TestCluster.dead();
+    RuntimeException error = new IllegalStateException("unexpected");
+    errors.add(error);
+
+    run(
+        () -> {},
+        () -> room.passes(Duration.ofSeconds(1).minusNanos(1)),
+        () -> {
+          assertThat(room.records.log).isEmpty();
+          room.passes(Duration.ofNanos(1));
+        });
+
+    assertThat(failures).containsExactly(error);
+    assertThat(room.records.log).endsWith("completed");
+  }
+
+  private void run(Runnable... duringWaits) throws InterruptedException {
+    meanwhile.addAll(List.of(duringWaits));
+    supervisor.run(failures::add);
+  }
+}

@@ -1,0 +1,113 @@
+package org.failoverdashboard.core.supervise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.junit.jupiter.api.Test;
+
+/** A person names the primary, or lets it confirm commits alone. */
+class CorrectionsOrderedTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final ClusterSupervisor supervisor = room.supervisor();
+
+  CorrectionsOrderedTest() {
+    room.servers.down.clear();
+  }
+
+  /** The records refuse an intent of any other term. */
+  @Test
+  void whoeverWritesBesideTheNamedOneIsFencedInTheNewTerm() throws InterruptedException {
+    room.seen.writes("gamma", 1100, 2);
+
+    order(PlacedOrder.Kind.ADOPT, "gamma");
+
+    assertThat(room.servers.log).containsExactly("fence alpha");
+    assertThat(room.records.fencedIn).containsExactly(8L);
+  }
+
+  @Test
+  void aNamedOneGetsItsWritersBackOnceTheOtherIsSeenFenced() throws InterruptedException {
+    fencedBesideBeta();
+    room.onLook = () -> room.seen.readOnly("beta", 1100, 2);
+
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+
+    assertThat(room.servers.log).containsExactly("fence beta", "lift alpha");
+  }
+
+  @Test
+  void besideOneThatCouldNotBeFencedItGetsNone() throws InterruptedException {
+    fencedBesideBeta();
+    room.servers.failing.add("fence beta");
+
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+
+    assertThat(room.records.log).contains("adopt");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  /** Each try takes a term. */
+  @Test
+  void anAdoptionThatCouldNotBeFinishedIsNotRepeatedWithinASecond() throws InterruptedException {
+    room.records.down.add("carry out adoption-ordered");
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+    room.records.down.clear();
+
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+    assertThat(room.records.log).containsExactly("adopt");
+
+    room.passes(Duration.ofSeconds(1));
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+    assertThat(room.records.log).containsExactly("adopt", "adopt", "carry out adoption-ordered");
+  }
+
+  @Test
+  void thePrimaryIsLookedAtUntilItHasTakenUpForWhomCommitsWait() throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    Queue<String> takenUp = new ArrayDeque<>(List.of("ANY 1 (*)", "ANY 1 (*)", ""));
+    room.onLook = () -> room.seen.synchronous(takenUp.remove()).writes("alpha", 1000);
+
+    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
+
+    assertThat(room.looked).hasSize(3).containsOnly(List.of("alpha"));
+    assertThat(room.records.log).containsExactly("carry out lone-commits-ordered");
+  }
+
+  @Test
+  void itHasFiveSecondsForThat() throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    long ordered = room.nanos;
+
+    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
+
+    assertThat(Duration.ofNanos(room.nanos - ordered)).isEqualTo(Duration.ofSeconds(5));
+    assertThat(room.records.log).isEmpty();
+  }
+
+  @Test
+  void whereNoCommitWaitsNoneIsLetGoOnAlone() throws InterruptedException {
+    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
+
+    assertThat(room.records.log).containsExactly("refuse nothing-waits");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  private void fencedBesideBeta() {
+    room.seen
+        .writes("beta", 1100, 2)
+        .synchronous(WaitForNobody.insteadOf("ANY 1 (alpha, beta, gamma)", 7))
+        .readOnly("alpha", 1000, 1);
+  }
+
+  private void order(PlacedOrder.Kind kind, String target) throws InterruptedException {
+    supervisor.carryOut(room.order(kind, target, "it has to be"));
+    supervisor.consider();
+  }
+}

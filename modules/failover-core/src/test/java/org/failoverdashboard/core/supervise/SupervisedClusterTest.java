@@ -1,0 +1,154 @@
+package org.failoverdashboard.core.supervise;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.plan.Claim;
+import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.ControlDatabase;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What is told of a cluster's incident, and when. */
+class SupervisedClusterTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final ClusterSupervisor supervisor = room.supervisor();
+
+  @Test
+  void anIncidentNamesThePrimaryAndItsRegion() throws InterruptedException {
+    room.seen.fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
+
+    supervisor.consider();
+
+    assertThat(last("incident.suspected").payload())
+        .containsEntry("primary", "alpha")
+        .containsEntry("region", "region-alpha");
+  }
+
+  @Test
+  void aStallIsAsOldAsTheWaitOfItsCommits() throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    long waiting =
+        requireNonNull(
+            room.observed().observations().primary().orElseThrow().writes().waitingSinceNanos());
+    room.nanos = waiting + Duration.ofSeconds(90).toNanos();
+
+    supervisor.consider();
+
+    assertThat(last("incident.blocked").payload()).containsEntry("elapsed_ms", 90_000.0);
+  }
+
+  @Test
+  void aStallIsToldAsOneAlsoWhileNobodyLeads() throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    controlDatabaseIsAway();
+
+    supervisor.consider();
+
+    assertThat(last("incident.suspected").payload()).containsEntry("kind", "STALL");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HEALTHY, the primary takes writes again", "FOLLOWING, as the test says"})
+  void itsEndSaysThatThePrimaryWritesUnlessThereNeedBeNone(Kind kind, String reason)
+      throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    supervisor.consider();
+
+    room.diagnosed = kind;
+    supervisor.consider();
+
+    assertThat(last("incident.recovered").reason()).isEqualTo(reason);
+  }
+
+  /** Until then a failover may be about to begin. */
+  @Test
+  void whatBlocksItIsToldAnewOnceThePrimaryIsLostForTheSilenceLimit() throws InterruptedException {
+    room.seen = TestCluster.dead().paused();
+    long lost =
+        room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
+    room.nanos = lost + room.seen.cluster().policy().silenceLimit().toNanos() - 1;
+    supervisor.consider();
+
+    room.diagnosed = Kind.PRIMARY_REJECTING;
+    supervisor.consider();
+    assertThat(last("incident.blocked").payload()).containsEntry("rule", "vetoed");
+
+    room.passes(Duration.ofNanos(1));
+    supervisor.consider();
+    assertThat(last("incident.blocked").payload()).containsEntry("rule", "primary-rejecting");
+  }
+
+  /** Nobody else could end it, were this observer gone. */
+  @Test
+  void oneThatNoRecordKnowsIsRecordedBeforeAnothersFailoverIsCarriedOn()
+      throws InterruptedException {
+    room.seen = TestCluster.dead();
+    controlDatabaseIsAway();
+    supervisor.consider();
+    UUID own = requireNonNull(last("incident.suspected").incident());
+    assertThat(room.records.open).isEmpty();
+
+    room.database = ControlDatabase.State.READY;
+    room.records.leads = room.records.own;
+    supervisor.carryOn(room.claim());
+    supervisor.consider();
+
+    assertThat(room.records.open).containsOnlyKeys(own);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, gamma does not do it", "false, went away in its middle"})
+  void aSwitchoverThatIsUndoneAtASecondTryKeepsItsReasonAndLendsItToNoOther(
+      boolean same, String reason) throws InterruptedException {
+    room.servers.down.clear();
+    room.servers.failing.addAll(List.of("catch up gamma", "release alpha"));
+    supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "gamma", "maintenance"));
+    supervisor.consider();
+    room.servers.failing.clear();
+    room.passes(Duration.ofSeconds(1));
+
+    supervisor.carryOn(
+        same ? requireNonNull(room.records.claimed) : switchover(room.seen.node("gamma").id()));
+    supervisor.consider();
+
+    assertThat(last("incident.restored").reason()).endsWith(reason);
+  }
+
+  @Test
+  void aSwitchoverWhoseTargetLeftTheInventoryIsUndone() throws InterruptedException {
+    NodeId gamma = room.seen.node("gamma").id();
+    room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
+    room.servers.down.clear();
+
+    supervisor.carryOn(switchover(gamma));
+    supervisor.consider();
+
+    assertThat(room.servers.log).containsExactly("release alpha");
+    assertThat(room.records.log).endsWith("abandoned");
+  }
+
+  private Claim switchover(NodeId target) {
+    return new Claim(
+        new UUID(0, 20), new UUID(0, 21), 9, room.seen.electorate(), room.records.own, target);
+  }
+
+  private void controlDatabaseIsAway() {
+    room.database = ControlDatabase.State.UNREACHABLE;
+    room.records.leads = 2;
+  }
+
+  private DomainEvent last(String type) {
+    assertThat(room.toldTypes()).contains(type);
+    return room.told.get(room.toldTypes().lastIndexOf(type));
+  }
+}
