@@ -251,6 +251,80 @@ final class FailedPromotionTest extends DeadPrimary {
     assertThat(world.promotions).containsExactly("beta");
   }
 
+  /** Its answer would be waited for in vain, while nobody takes writes. */
+  @Test
+  void thePromotedServerThatDiedIsNotAskedAgain() throws InterruptedException {
+    world.onCall("promote beta", () -> world.server("beta").down = true);
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+
+    assertThat(world.asked).containsExactly("beta", "gamma", "gamma");
+  }
+
+  /** It may have left recovery by now. */
+  @Test
+  void whoIsHeldUpIsNotReplacedUntilItTellsWhereItStands() throws InterruptedException {
+    cluster.maxLossBytes(1_000);
+    world.server("beta").heldUp = true;
+    world.onCall(
+        "promote beta",
+        () -> {
+          world.onCall("cut beta", () -> world.server("beta").silent = true);
+          world.onCall("cut gamma", () -> world.server("beta").silent = false);
+        });
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+
+    assertThat(world.log)
+        .containsSubsequence(
+            "failed CUT beta", "promote beta", "cut beta", "fence beta", "promote gamma");
+  }
+
+  /** Each try takes four seconds. */
+  @Test
+  void afterTwelveSecondsOneThatFetchesFilesIsTriedAllTheSame() throws InterruptedException {
+    world.server("beta").heldUp = true;
+    world.server("gamma").heldUpBy = "its restore_command is running";
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new FailoverEnd.Completed(cluster.node("gamma")));
+
+    assertThat(world.log).filteredOn("promote beta"::equals).hasSize(3);
+  }
+
+  /** The order was given while it was away: it is not meant to leave the cluster without any. */
+  @Test
+  void anOldPrimaryThatCameBackServesAgainAlsoWhereTheFailoverWasOrdered()
+      throws InterruptedException {
+    cluster.ordered();
+    alphaReturnsWhileBetaIsHeldUp();
+
+    assertThat(failover().carryOn(Progress.NONE))
+        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha is back instead"));
+
+    assertThat(world.server("alpha").fenced).isFalse();
+  }
+
+  /** Whoever still watched it would fence it again. */
+  @Test
+  void anOldPrimaryIsWatchedNoMoreWhenItsFenceIsLifted() throws InterruptedException {
+    alphaReturnsWhileBetaIsHeldUp();
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.log).containsSubsequence("cancelled [alpha]", "lift alpha");
+    assertThat(world.told).endsWith("FENCE [beta]", "LIFT [alpha]");
+  }
+
+  private void alphaReturnsWhileBetaIsHeldUp() {
+    world.server("beta").heldUp = true;
+    world.server("beta").position = 1010;
+    cluster.synchronous("").maxLossBytes(1_000);
+    world.afterIntent = () -> world.server("alpha").down = false;
+  }
+
   private void gammaFollowedBetaThatDied(int timeline) {
     world.server("beta").down = true;
     world.server("gamma").timeline = timeline;

@@ -61,6 +61,15 @@ final class FailoverFenceTest extends DeadPrimary {
         .contains("fenced: alpha was made read-only, 3 of its sessions ended");
   }
 
+  @Test
+  void anOldPrimaryThatReturnsWhileTheOthersFollowIsFenced() throws InterruptedException {
+    world.onCall("record PUBLISH beta", () -> world.server("alpha").down = false);
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
+
+    assertThat(world.server("alpha").fenced).isTrue();
+  }
+
   /** It has its writers back, and was lost before the switchover could end. */
   @Test
   void alsoWhereTheFailoverGrewOutOfASwitchover() throws InterruptedException {

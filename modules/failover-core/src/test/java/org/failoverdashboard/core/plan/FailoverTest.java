@@ -7,6 +7,7 @@ import org.failoverdashboard.monitoring.api.observations.Recovery;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of a failover, and what is told of them. */
@@ -179,6 +180,24 @@ final class FailoverTest extends DeadPrimary {
             it -> assertThat(it.reason()).contains("beta holds another database than alpha"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.published).isNull();
+  }
+
+  /** Whoever cut it left no record, and the primary may have moved since it was seen to stream. */
+  @ParameterizedTest
+  @CsvSource({
+    "host=alpha user=copy,   host=alpha user=copy",
+    "host=earlier user=copy, host='alpha' user='copy' port='5432'",
+    "'',                     ''"
+  })
+  void aStandbyThatWasFoundCutIsGivenItsLastUpstreamTurnedToThePrimary(String last, String given)
+      throws InterruptedException {
+    world.server("beta").upstream = "";
+    world.lastUpstream = last;
+    world.server("gamma").down = true;
+
+    assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Abandoned.class);
+
+    assertThat(world.server("beta").upstream).isEqualTo(given);
   }
 
   /** An earlier leader cut both, and went away. */

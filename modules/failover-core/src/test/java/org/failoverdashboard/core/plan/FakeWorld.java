@@ -172,8 +172,12 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
   /** Whether what holds a standby up is over soon. */
   boolean heldUpForAMoment;
 
+  /** How long a standby that is held up was waited for, in all. */
+  Duration waitedToSettle = Duration.ZERO;
+
   @Override
   public Reading settled(Reading cut, Duration patience) {
+    waitedToSettle = waitedToSettle.plus(patience);
     return heldUpForAMoment
         ? new Reading(cut.node(), cut.position(), cut.timeline(), cut.replayPaused())
         : cut;

@@ -168,6 +168,11 @@ final class Answers {
     return readiness().findings().stream().map(Answers::words).toList();
   }
 
+  /** What that check found. */
+  List<Finding> found(String check) {
+    return readiness().findings().stream().filter(it -> it.check().equals(check)).toList();
+  }
+
   private static String words(Finding finding) {
     return finding.check() + (finding.node() == null ? "" : " " + finding.node());
   }

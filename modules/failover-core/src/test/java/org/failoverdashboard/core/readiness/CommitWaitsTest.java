@@ -9,6 +9,8 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CommitWaitsTest {
   private static final String NAMES = "synchronous_standby_names";
@@ -172,5 +174,77 @@ class CommitWaitsTest {
     assertThat(onDebian(advised).snapshot().ifPrimaryDied().decide().outcome())
         .isEqualTo(Outcome.FAIL_OVER);
     assertThat(advised).isEqualTo("ANY 1 (\"alpha\", \"15/main\")");
+  }
+
+  @Test
+  void commitsThatWaitUntilAStandbyHasWrittenThemWaitForStandbysToo() {
+    Answers servers = new Answers(TestCluster.healthy()).silent("alpha", Kind.SENDER);
+    ALL.forEach(node -> servers.set(node, "synchronous_commit", "remote_write"));
+
+    assertThat(servers.found()).contains("commits-wait alpha");
+  }
+
+  @Test
+  void aStandbyThatStillCatchesUpConfirmsNothing() {
+    Answers servers =
+        new Answers(TestCluster.healthy())
+            .silent("alpha", Kind.SENDER)
+            .says("alpha", Kind.SENDER, "beta", "catchup", "");
+
+    assertThat(servers.found()).contains("commits-wait alpha");
+  }
+
+  @Test
+  void aStandbyThatTheNewPrimaryDoesNotNameConfirmsNothingToIt() {
+    Answers servers = new Answers(TestCluster.healthy()).set("beta", NAMES, "ANY 1 (alpha, beta)");
+
+    assertThat(servers.found()).contains("commits-would-wait");
+  }
+
+  @Test
+  void aLowerLevelOfCommitsProtectsLess() {
+    Answers servers =
+        new Answers(TestCluster.healthy()).set("beta", "synchronous_commit", "remote_write");
+
+    assertThat(only(servers, "less-protected-after").consequence())
+        .endsWith("its synchronous_commit is remote_write, and that of alpha is on.");
+  }
+
+  /** With fewer the advice would stop all writes. */
+  @ParameterizedTest
+  @CsvSource({"2, true", "3, false"})
+  void waitingAgainIsAdvisedOnlyWhereEnoughStandbysStream(int wanted, boolean advised) {
+    Answers servers =
+        with(TestCluster.healthy(), "ANY " + wanted + " (alpha, beta, gamma)")
+            .set("alpha", NAMES, "");
+
+    assertThat(servers.found().contains("waits-no-more alpha")).isEqualTo(advised);
+  }
+
+  /** A subscription waits for nobody unless it is told to. */
+  @ParameterizedTest
+  @CsvSource({
+    "ROLE app,                ALTER ROLE app RESET synchronous_commit;",
+    "ROLE app (remote_write), ALTER ROLE app RESET synchronous_commit;",
+    "SUBSCRIPTION feed,       ALTER SUBSCRIPTION feed SET (synchronous_commit = on);"
+  })
+  void whoeverDoesNotWaitIsGivenTheStatementThatHasHimWait(String owner, String statement) {
+    Answers servers = new Answers(TestCluster.healthy().exempt(owner).writes("alpha", 1000));
+
+    assertThat(only(servers, "does-not-wait").statement()).isEqualTo(statement);
+  }
+
+  @Test
+  void theAdviceNamesEachStandbyAsItStreamsOrDidLast() {
+    Answers servers =
+        new Answers(TestCluster.healthy().reports("gamma", "db3").streams("gamma", 1000))
+            .set("beta", NAMES, "")
+            .silent("beta", Kind.RECEIVER)
+            .says("beta", Kind.RECEIVER, "db2", "alpha", "5432")
+            .silent("gamma", Kind.RECEIVER)
+            .says("gamma", Kind.RECEIVER, "", "alpha", "5432");
+
+    assertThat(only(servers, "less-protected-after").statement())
+        .contains("'ANY 1 (\"alpha\", \"db2\", \"db3\")'");
   }
 }

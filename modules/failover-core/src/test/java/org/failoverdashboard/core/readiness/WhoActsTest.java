@@ -5,10 +5,13 @@ import static org.failoverdashboard.core.readiness.Answers.OURS;
 import static org.failoverdashboard.core.readiness.Answers.THEIRS;
 
 import java.util.Optional;
+import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WhoActsTest {
   private final Answers servers = new Answers(TestCluster.healthy());
@@ -160,6 +163,64 @@ class WhoActsTest {
     servers.holds("beta", OURS, 0, cluster.term() + 1).holds("alpha", OURS, 0, cluster.term() + 2);
 
     assertLater("alpha");
+  }
+
+  @Test
+  void theTermThatTheRecordsKnowIsNoLaterOne() {
+    servers.holds("alpha", OURS, 0, cluster.term());
+
+    assertThat(servers.acts().publishedLater(cluster)).isEmpty();
+  }
+
+  @Test
+  void termsOfAnotherInstallationOrAnotherClusterSayNothing() {
+    long later = cluster.term() + 1;
+    Hold ofAnotherCluster = new Hold(OURS, new UUID(0, 99), 0, later, "one");
+    servers.holds("alpha", THEIRS, 0, later);
+    servers.says("alpha", Kind.HOLD, ofAnotherCluster.text(), "", "");
+
+    assertThat(servers.acts().publishedLater(cluster)).isEmpty();
+  }
+
+  @Test
+  void nothingIsTriedOnAServerInMaintenance() {
+    servers.holds("alpha", OURS, 0, 1).cluster.maintenance("gamma");
+
+    assertThat(servers.acts().atRest())
+        .extracting(server -> server.node().name())
+        .containsExactly("alpha", "beta");
+  }
+
+  @Test
+  void whatASilentServerSaidBeforeIsSaidOfNoOther() {
+    Optional<WhoActs> before = Optional.of(servers.holds("beta", THEIRS, 0, 1).acts());
+
+    servers.refuses("alpha", "08006").refuses("beta", "08006").refuses("gamma", "08006");
+
+    assertThat(servers.acts().since(before).servers())
+        .filteredOn(server -> server.first(Kind.HOLD).isPresent())
+        .extracting(server -> server.node().name())
+        .containsExactly("beta");
+  }
+
+  /** By this text it is seen whether somebody wrote there since: also what cannot be read counts. */
+  @Test
+  void allThatStandsOnANodeIsToldInOrder() {
+    servers
+        .says("alpha", Kind.HOLD, "second", "", "")
+        .says("alpha", Kind.HOLD, "first", "", "")
+        .says("beta", Kind.HOLD, "elsewhere", "", "");
+
+    assertThat(servers.acts().holdsOn(servers.cluster.node("alpha"))).isEqualTo("first\nsecond");
+  }
+
+  /** Only such a one is worth being asked again. */
+  @ParameterizedTest
+  @CsvSource({"08001, true", "08006, true", "28P01, false"})
+  void aServerThatRefusesUsHasAnswered(String sqlState, boolean unanswered) {
+    assertThat(servers.refuses("beta", sqlState).acts().servers())
+        .extracting(Inspection::unanswered)
+        .containsExactly(false, unanswered, false);
   }
 
   private void assertLater(String node) {

@@ -1,0 +1,86 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.junit.jupiter.api.Test;
+
+/** An earlier leader cut both standbys, and by now somebody else is the primary, or decides. */
+final class OvertakenFailoverTest extends DeadPrimary {
+  private final Node beta = cluster.node("beta");
+  private final Progress begun;
+
+  OvertakenFailoverTest() {
+    for (String name : List.of("beta", "gamma")) {
+      world.server(name).upstream = "";
+      world.kept.put(cluster.node(name).id(), "host=alpha");
+    }
+    begun = world.progress(claim(cluster));
+  }
+
+  @Test
+  void givingWayGivesTheUpstreamsBackAndWaitsForNoStandby() throws InterruptedException {
+    world.server("gamma").down = true;
+
+    assertThat(failover().giveWay(begun, "by-hand", "somebody was promoted"))
+        .isEqualTo(new FailoverEnd.Abandoned("by-hand", "somebody was promoted"));
+
+    assertThat(world.told).containsExactly("RESTORE [beta, gamma]");
+    assertThat(world.server("beta").upstream).isEqualTo("host=alpha");
+  }
+
+  @Test
+  void whoeverIsHeldBackIsFencedBeforeAnybodyStreamsAgain() throws InterruptedException {
+    world.server("beta").heldUp = true;
+
+    assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.told).containsExactly("FENCE [beta]", "RESTORE [beta, gamma]");
+    assertThat(world.log).containsSubsequence("fence beta", "restore beta", "restore gamma");
+  }
+
+  @Test
+  void nothingIsGivenBackWhileTheChosenOneMayHaveBeenPromoted() throws InterruptedException {
+    world.server("beta").silent = true;
+
+    assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.server("gamma").upstream).isEmpty();
+  }
+
+  @Test
+  void itIsNotLeftToOthersWhileTheChosenOneMayHaveBeenPromoted() throws InterruptedException {
+    world.server("beta").silent = true;
+
+    assertThat(failover().leave(beta, Failover.MANAGED, "Patroni decides"))
+        .isEqualTo(new FailoverEnd.Suspended("beta was to be promoted, and may have been"));
+
+    assertThat(world.state).isEqualTo("RUNNING");
+  }
+
+  /** Nobody would lift it once the failover has ended. */
+  @Test
+  void givingUpWaitsUntilTheFenceOfWhoeverWasHeldBackIsLifted() throws InterruptedException {
+    world.server("beta").silent = true;
+
+    assertThat(failover().giveUp(begun, beta, Failover.PRIMARY_BACK, "it is back"))
+        .isEqualTo(new FailoverEnd.Suspended("beta does not answer"));
+
+    assertThat(world.state).isEqualTo("RUNNING");
+  }
+
+  @Test
+  void withoutTheControlDatabaseAllStaysAsItIs() throws InterruptedException {
+    world.databaseDown = true;
+
+    assertThat(
+            List.of(
+                failover().giveWay(begun, "by-hand", "somebody was promoted"),
+                failover().holdBack(begun, beta),
+                failover().leave(beta, Failover.MANAGED, "Patroni decides")))
+        .containsOnly(new FailoverEnd.Suspended("the control database is down"));
+
+    assertThat(world.log).allMatch(call -> call.startsWith("record "));
+  }
+}

@@ -1,0 +1,79 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a switchover does to the primary, and when that gets its writers back. */
+final class QuiescedPrimaryTest extends LivingPrimary {
+  @Test
+  void itIsOnlyQuiescedUntilTheTargetIsPublished() throws InterruptedException {
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+
+    assertThat(world.log)
+        .containsSubsequence("published beta", "fence alpha")
+        .doesNotContain("end senders of alpha");
+  }
+
+  /** Two would take writes. */
+  @ParameterizedTest
+  @ValueSource(strings = {"record PUBLISH beta", "record COMPLETED"})
+  void itIsNotReleasedOnceTheTargetWasPromoted(String lostAt) throws InterruptedException {
+    world.onCall(lostAt, () -> world.databaseDown = true);
+
+    assertThat(switchover().begin())
+        .isEqualTo(new FailoverEnd.Suspended("the control database is down"));
+
+    assertThat(world.alphaTakesWrites()).isFalse();
+    assertThat(world.log).doesNotContain("restore beta", "restore gamma");
+  }
+
+  /** Whoever leads by now may have promoted the target before it got its upstream back. */
+  @Test
+  void itIsNotReleasedByWhoeverLostTheLeadOnTheWayBack() throws InterruptedException {
+    world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
+    world.onCall("restore beta", () -> world.leading = false);
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.alphaTakesWrites()).isFalse();
+  }
+
+  @Test
+  void aControlDatabaseThatFellSilentIsNotAskedAgainOnTheWayBack() throws InterruptedException {
+    world.onCall(
+        "catch up beta",
+        () -> {
+          time.sleep(Patience.DEFAULT.intent());
+          world.databaseDown = true;
+        });
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.log)
+        .endsWith(
+            "failed CUT beta", "release alpha", "released alpha", "restore beta", "restore gamma");
+  }
+
+  @Test
+  void thatItCouldNotBeReleasedIsTold() throws InterruptedException {
+    world.targetStuck = true;
+    world.onCall("release alpha", () -> world.server("alpha").silent = true);
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.log).contains("failed RELEASE alpha").doesNotContain("released alpha");
+  }
+
+  @Test
+  void theNextLeaderTellsThatItReleasesIt() throws InterruptedException {
+    world.readOnly = true;
+
+    assertThat(switchover().carryOn(Progress.NONE, null)).isInstanceOf(FailoverEnd.Abandoned.class);
+
+    assertThat(world.told).containsExactly("RELEASE [alpha]");
+    assertThat(world.alphaTakesWrites()).isTrue();
+  }
+}

@@ -1,0 +1,77 @@
+package org.failoverdashboard.core.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** How long the target of a switchover is waited for, and what it has to show. */
+final class SwitchoverTargetTest extends LivingPrimary {
+  @Test
+  void aTargetThatAnswersTooLateIsToldAsThat() throws InterruptedException {
+    world.server("beta").silent = true;
+    world.onCall("record CUT", () -> world.server("beta").silent = false);
+
+    assertThat(switchover().begin())
+        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta did not answer"));
+  }
+
+  @Test
+  void aTargetThatNeedsAMomentToCatchUpIsWaitedFor() throws InterruptedException {
+    time.sleep(Duration.ofHours(1));
+    world.targetStuck = true;
+    world.onCall(
+        "catch up beta", () -> world.onCall("catch up beta", () -> world.targetStuck = false));
+
+    assertThat(switchover().begin()).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
+  }
+
+  /** Nobody can write meanwhile. */
+  @Test
+  void aTargetThatIsHeldUpIsWaitedForThreeSeconds() throws InterruptedException {
+    world.server("beta").heldUpBy = "its restore_command is running";
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Abandoned.class);
+
+    assertThat(world.waitedToSettle).isEqualTo(Duration.ofSeconds(3));
+  }
+
+  /** This observer's lease would end first, and with it the right to release the primary. */
+  @Test
+  void withoutTheControlDatabaseItIsNotWaitedForAtAll() throws InterruptedException {
+    world.server("beta").heldUpBy = "its restore_command is running";
+    world.onCall("cut beta", () -> world.databaseDown = true);
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Suspended.class);
+
+    assertThat(world.waitedToSettle).isZero();
+    assertThat(world.alphaTakesWrites()).isTrue();
+  }
+
+  @Test
+  void aTargetThatGoesOnReceivingIsNotPromoted() throws InterruptedException {
+    world.server("beta").receivesFrom = cluster.node("alpha").replicationAddress();
+
+    assertThat(switchover().begin())
+        .isEqualTo(
+            new FailoverEnd.Abandoned(
+                "target-lost", "beta still receives WAL from alpha:5432 after it was cut"));
+  }
+
+  @Test
+  void thatTheTargetHoldsEverythingIsRecorded() throws InterruptedException {
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+
+    assertThat(world.publishedWhole).isTrue();
+  }
+
+  /** They may turn read-only off, and no standby has to confirm them. */
+  @Test
+  void thatIsNotRecordedWhereSomebodyWaitsForNoStandby() throws InterruptedException {
+    cluster.exempt("ROLE app");
+
+    assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
+
+    assertThat(world.publishedWhole).isFalse();
+  }
+}

@@ -1,0 +1,63 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Finding.Severity;
+import org.failoverdashboard.core.readiness.Inspection.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Who streams from whom, and who is left to be promoted. */
+class ClusterFactsTest {
+  private final TestCluster cluster = TestCluster.healthy();
+  private final Answers servers = new Answers(cluster);
+
+  @Test
+  void aStandbyIsCascadedWhereAnotherListsItAndThePrimaryDoesNot() {
+    betaStreamsFrom("another-address")
+        .silent("alpha", Kind.SENDER)
+        .says("alpha", Kind.SENDER, "gamma", "streaming", "")
+        .says("gamma", Kind.SENDER, "beta", "streaming", "");
+
+    assertThat(servers.found()).contains("cascaded beta");
+  }
+
+  @Test
+  void aStrangerOfItsNameBehindAnotherStandbyDoesNotMakeItCascaded() {
+    servers.says("gamma", Kind.SENDER, "beta", "streaming", "");
+
+    assertThat(servers.found("cascaded")).isEmpty();
+  }
+
+  /** As through a tunnel that begins on its own host. */
+  @Test
+  void nobodyStreamsFromHimself() {
+    assertThat(betaStreamsFrom("beta").found("cascaded")).isEmpty();
+  }
+
+  /** It is dead by then, and what it was last seen to hold still counts. */
+  @Test
+  void aPrimaryThatRefusesUsHidesNothingThatForbidsAFailover() {
+    servers.refuses("alpha", "28P01").set("beta", "allow_alter_system", "off");
+
+    assertThat(servers.found()).contains("loss-not-allowed");
+  }
+
+  @ParameterizedTest
+  @EnumSource(Severity.class)
+  void onlyWhatForbidsBothKeepsAStandbyFromBeingPromoted(Severity severity) {
+    ClusterFacts facts =
+        ClusterFacts.of(cluster.snapshot(), new Equipment(true, true, null), servers.acts())
+            .after(List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));
+
+    assertThat(facts.bars(cluster.node("beta"))).isEqualTo(severity == Severity.FORBIDS_BOTH);
+  }
+
+  private Answers betaStreamsFrom(String host) {
+    return servers.silent("beta", Kind.RECEIVER).says("beta", Kind.RECEIVER, "beta", host, "5432");
+  }
+}
