@@ -478,6 +478,12 @@ public final class TestCluster {
     return streams(name, position, answer -> answer.recovery = delayed);
   }
 
+  /** It streams, and queries of its clients keep it from replaying that. */
+  public TestCluster streamsHeldUpBySessions(String name, long position) {
+    Recovery heldUp = new Recovery(true, new Lsn(position), Recovery.BY_SESSIONS);
+    return streams(name, position, answer -> answer.recovery = heldUp);
+  }
+
   private TestCluster streams(String name, long position, Consumer<Answer> change) {
     return answers(
         name,

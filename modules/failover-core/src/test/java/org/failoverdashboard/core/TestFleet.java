@@ -111,6 +111,12 @@ public final class TestFleet {
     return this;
   }
 
+  /** A primary may be silent for so many milliseconds. */
+  public TestFleet silenceLimit(long milliseconds) {
+    policy = policy.with(PolicyField.SILENCE_LIMIT_MS, milliseconds);
+    return this;
+  }
+
   /** The standbys of that cluster have not noticed yet that they hear nothing. */
   public TestFleet streaming(int number) {
     streaming.add(number);

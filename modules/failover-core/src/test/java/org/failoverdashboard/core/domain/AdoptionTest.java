@@ -2,14 +2,22 @@ package org.failoverdashboard.core.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Why a node that somebody names the primary is not published as such. */
+/** Whether a node that somebody names the primary is published, and what that costs. */
 class AdoptionTest {
+  private static final String PROMOTED = "1\t0/3E8\tno recovery target specified";
   private static final String FENCED = WaitForNobody.insteadOf("ANY 1 (alpha, beta)", 7);
 
   @Test
@@ -33,6 +41,124 @@ class AdoptionTest {
         .isEqualTo("beta rejects our user or password");
     assertThat(refusalOf("beta", TestCluster.healthy().refuses("beta")))
         .isEqualTo("beta refuses connections");
+  }
+
+  @Test
+  void aNodeThatIsNotWatchedIsRefused() {
+    NodeId unknown = new TestCluster().joined("delta").node("delta").id();
+
+    assertThat(Adoption.decide(TestCluster.healthy().snapshot(), unknown))
+        .returns(Outcome.REFUSE, Decision::outcome)
+        .returns("this observer does not watch that node", Decision::reason);
+  }
+
+  static Stream<Arguments> guards() {
+    return Stream.of(
+        Arguments.of("paused", twoWrite(1000).paused()),
+        Arguments.of("not-leading", twoWrite(1000).following()),
+        Arguments.of("control-database-down", twoWrite(1000).controlDatabaseDown()));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("guards")
+  void aGuardThatIsNotAboutThePublishedPrimaryForbidsIt(String guard, TestCluster cluster) {
+    Decision decision = adopt("beta", cluster);
+
+    assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
+    assertThat(decision.rule()).isEqualTo("adoption-vetoed");
+    assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly(guard);
+  }
+
+  static Stream<Arguments> fenced() {
+    return Stream.of(
+        Arguments.of("it is published", alphaFenced(), Outcome.ADOPT),
+        Arguments.of("nobody is published", alphaFenced().published(null), Outcome.ADOPT),
+        Arguments.of(
+            "nobody is published, and another takes writes",
+            alphaFenced().published(null).writes("beta", 2000, 2),
+            Outcome.REFUSE),
+        Arguments.of(
+            "another is published, and is gone",
+            alphaFenced().published("beta").refuses("beta"),
+            Outcome.REFUSE));
+  }
+
+  @ParameterizedTest(name = "{0}: {2}")
+  @MethodSource("fenced")
+  void aFencedNodeIsAdoptedUnlessAnotherHasItsPlace(
+      String where, TestCluster cluster, Outcome outcome) {
+    assertThat(adopt("alpha", cluster).outcome()).isEqualTo(outcome);
+  }
+
+  static Stream<Arguments> leftBehind() {
+    String alone = "rows that alpha wrote after 0/000003E8 on timeline 1 are on it alone";
+    String unknown = "alpha has to stay stopped: which rows only alpha has is not known";
+    return Stream.of(
+        Arguments.of(twoWrite(1500), "alpha takes writes too and is fenced: " + alone),
+        Arguments.of(twoWrite(1500).refuses("alpha"), "alpha has to stay stopped: " + alone),
+        Arguments.of(twoWrite(1500).readOnly("alpha", 1500, 1), alone),
+        Arguments.of(
+            twoWrite(1000).readOnly("alpha", 1000, 1),
+            "nothing that alpha was seen to hold is missing"),
+        Arguments.of(
+            TestCluster.dead().writes("beta", 2000, 2).history("beta", 2, PROMOTED), unknown),
+        Arguments.of(TestCluster.dead().writes("beta", 2000, 2).history("alpha", 1, ""), unknown));
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("leftBehind")
+  void whatOnlyThePublishedPrimaryHasIsToldBefore(TestCluster cluster, String told) {
+    assertThat(adopt("beta", cluster))
+        .returns(Outcome.ADOPT, Decision::outcome)
+        .returns(cluster.node("beta").id(), Decision::subject)
+        .returns("beta is the primary; " + told, Decision::reason);
+  }
+
+  @Test
+  void whoeverElseTakesWritesIsToldOfThoughItIsNotPublished() {
+    assertThat(adopt("alpha", twoWrite(1500)).reason())
+        .startsWith("alpha is the primary; beta takes writes too and is fenced: ")
+        .doesNotContain("gamma");
+  }
+
+  /** Its timeline is the later one: it would be followed when it returns. */
+  @Test
+  void whoeverWasPromotedInItsPlaceAndIsGoneHasToStayStopped() {
+    TestCluster back =
+        TestCluster.dead()
+            .writes("beta", 2000, 2)
+            .refuses("beta")
+            .synchronous(FENCED)
+            .readOnly("alpha", 1000, 1);
+
+    assertThat(adopt("alpha", back).reason())
+        .isEqualTo(
+            "alpha is the primary; beta has to stay stopped: which rows only beta has is not known");
+  }
+
+  @Test
+  void whatThePublishedPrimaryWroteAfterTheyPartedIsAtRisk() {
+    assertThat(adopt("beta", twoWrite(1500)).loss())
+        .isEqualTo(new Loss.AtRisk(500, "the published primary has rows of its own"));
+    assertThat(adopt("beta", twoWrite(1000)).loss()).isNull();
+    assertThat(adopt("alpha", twoWrite(1500)).loss()).isNull();
+  }
+
+  /** Beta was promoted at position 1000, and alpha has written up to there. */
+  private static TestCluster twoWrite(long alpha) {
+    return TestCluster.healthy()
+        .writes("alpha", alpha)
+        .history("alpha", 1, "")
+        .writes("beta", 2000, 2)
+        .history("beta", 2, PROMOTED);
+  }
+
+  private static TestCluster alphaFenced() {
+    return TestCluster.healthy().synchronous(FENCED).readOnly("alpha", 1000, 1);
+  }
+
+  private static Decision adopt(String named, TestCluster cluster) {
+    return Adoption.decide(cluster.snapshot(), cluster.node(named).id());
   }
 
   private static String refusalOf(String named, TestCluster cluster) {

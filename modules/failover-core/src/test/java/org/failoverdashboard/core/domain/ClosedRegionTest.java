@@ -29,6 +29,15 @@ class ClosedRegionTest {
             null, "stands in region-beta, which is closed: name it, or bring the region home");
   }
 
+  /** There may be no other left. */
+  @Test
+  void aFailoverTakesWhomSomebodyNamesThere() {
+    Snapshot ordered =
+        TestCluster.dead().orderedFor("beta").snapshot().closing(Set.of("region-beta"));
+
+    assertThat(ordered.decide().first().orElseThrow().node().name()).isEqualTo("beta");
+  }
+
   /** Only a failover takes whom somebody names there. */
   @Test
   void whoeverNamesAStandbyThereForASwitchoverIsNotToldToNameIt() {

@@ -12,6 +12,7 @@ import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.domain.ClusterSwitchoverRules.Side;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ClusterSwitchoverRulesTest {
@@ -57,6 +58,16 @@ class ClusterSwitchoverRulesTest {
         with(MAIN, patroni("delta", "leader", false), "has to be a main cluster"),
         with(patroni("alpha", "standby_leader", false), STANDBY, "has to be a main cluster"),
         with(TestCluster.healthy().paused(), west().streams("delta", 1000), "paused"),
+        with(
+            TestCluster.healthy().receivesNothing("alpha", 1000),
+            west().streams("delta", 1000),
+            "takes no writes"),
+        new Case(
+            TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MOST_LAG),
+            MAIN,
+            west().streams("delta", 1000),
+            STANDBY,
+            null),
         with(TestCluster.dead(), west().streams("delta", 1000), "takes no writes"),
         with(
             TestCluster.healthy(),
@@ -82,5 +93,23 @@ class ClusterSwitchoverRulesTest {
     assertThat(decision.outcome())
         .isEqualTo(it.says() == null ? Outcome.SWITCH_OVER : Outcome.REFUSE);
     assertThat(decision.reason()).contains(it.says() == null ? "becomes the main" : it.says());
+  }
+
+  @ParameterizedTest(name = "at {0} on timeline {1} from {2}: {3}")
+  @CsvSource({
+    "1000, 1, alpha, true",
+    "999, 1, alpha, false",
+    "1000, 2, alpha, false",
+    "1000, 1, beta, false",
+  })
+  void allIsReceivedByWhoeverStreamsFromTheOldLeaderAndStandsAtItsEnd(
+      long position, int timeline, String from, boolean received) {
+    TestCluster main = TestCluster.healthy().receivesNothing("alpha", 1000);
+    TestCluster standby = west().streams("delta", position, timeline, from);
+
+    assertThat(
+            ClusterSwitchoverRules.received(
+                main.observations(), main.node("alpha").id(), standby.observations()))
+        .isEqualTo(received);
   }
 }

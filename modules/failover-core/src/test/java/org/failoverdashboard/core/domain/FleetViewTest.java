@@ -2,9 +2,15 @@ package org.failoverdashboard.core.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
+import org.failoverdashboard.core.domain.FleetView.Loss;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,6 +18,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What tells a lost region from observers gone blind. */
 class FleetViewTest {
+  /** When that falls silent which a {@link TestFleet} loses. */
+  private static final long LOST = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
+
+  private static final String AP_IS_DARK =
+      "in eu, and ap does not answer either, as if this observer had gone blind";
   private static final String EXPLAINED = "";
 
   static Stream<Arguments> cases() {
@@ -41,6 +52,26 @@ class FleetViewTest {
         Arguments.of(
             "of many that fail, one does so by itself",
             new TestFleet().clusters(10, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(10),
+            EXPLAINED),
+        Arguments.of(
+            "of ten that fail, one does so by itself",
+            new TestFleet().clusters(9, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(9),
+            EXPLAINED),
+        Arguments.of(
+            "of many places only the first are named",
+            TestFleet.scattered(5).failing(0, 1, 2, 3, 4),
+            "all over the world (region-0, region-1, region-2 and 2 more)"),
+        Arguments.of(
+            "the only other place was not to be asked since",
+            new TestFleet().clusters(3, "eu", "us").askedEvery(1_800).lost("eu").unasked("us"),
+            EXPLAINED),
+        Arguments.of(
+            "a standby that hears its primary in the same place testifies nothing",
+            new TestFleet().clusters(3, "eu", "eu").clusters(1, "us").failing(0, 1, 2).heard(0),
+            EXPLAINED),
+        Arguments.of(
+            "what was heard within the silence limit testifies nothing",
+            world().silenceLimit(3_000).lost("eu").heard(1),
             EXPLAINED),
         Arguments.of(
             "of few that fail, one fails elsewhere",
@@ -103,6 +134,70 @@ class FleetViewTest {
     assertThat(supposed.losses(TestCluster.NOW)).hasSize(3);
     assertThat(supposed.unexplained(supposed.losses(TestCluster.NOW).values(), TestCluster.NOW))
         .isEmpty();
+  }
+
+  @Test
+  void whatHasJustFallenSilentCountsAgainstARegionThatIsSupposedToBeLost() {
+    FleetView supposed =
+        new TestFleet()
+            .clusters(3, "eu", "us", "ap")
+            .lost("ap")
+            .view()
+            .without(node -> node.region().equals("eu"), TestCluster.NOW);
+
+    assertThat(supposed.unexplained(supposed.losses(TestCluster.NOW).values(), TestCluster.NOW))
+        .contains(AP_IS_DARK);
+  }
+
+  @Test
+  void whoeverAnsweredSinceThePlaceLostItsFirstPrimaryTestifies() {
+    FleetView view = world().lost("eu").unasked("ap").view();
+    Loss first = new Loss("eu", LOST - 1);
+    Loss next = new Loss("eu", LOST);
+
+    assertThat(view.unexplained(List.of(first, next), TestCluster.NOW)).isEmpty();
+    assertThat(view.unexplained(List.of(next, first), TestCluster.NOW)).isEmpty();
+    assertThat(view.unexplained(List.of(next), TestCluster.NOW)).contains(AP_IS_DARK);
+  }
+
+  @Test
+  void whatFailedElsewhereByItselfDoesNotTellWhenThePlaceWasLost() {
+    List<Loss> together = new ArrayList<>(Collections.nCopies(9, new Loss("eu", LOST)));
+    together.add(new Loss("us", LOST - 1));
+
+    assertThat(world().lost("eu").unasked("ap").view().unexplained(together, TestCluster.NOW))
+        .contains(AP_IS_DARK);
+  }
+
+  @Test
+  void nobodyOwesAnAnswerInTheFirstHalfSecondOfALoss() {
+    FleetView view = world().lost("eu").unasked("ap").view();
+    long since = TestCluster.NOW - Duration.ofMillis(500).toNanos();
+
+    assertThat(euLost(view, since + 1, TestCluster.NOW)).isEmpty();
+    assertThat(euLost(view, since, TestCluster.NOW)).contains(AP_IS_DARK);
+  }
+
+  @Test
+  void anAnswerIsOwedAQuarterOfASecondAfterTheNextQuestion() {
+    FleetView view = world().askedEvery(1_750).lost("eu").unasked("ap").view();
+    long due = LOST - 1 + Duration.ofSeconds(2).toNanos();
+
+    assertThat(euLost(view, LOST, due - 1)).isEmpty();
+    assertThat(euLost(view, LOST, due)).contains(AP_IS_DARK);
+  }
+
+  @Test
+  void whatFellSilentUpToTenSecondsBeforeFellWithThePlace() {
+    FleetView view = new TestFleet().clusters(3, "eu", "us", "ap").lost("eu", "ap").view();
+    long since = LOST + Duration.ofSeconds(10).toNanos();
+
+    assertThat(euLost(view, since, since)).contains(AP_IS_DARK);
+    assertThat(euLost(view, since + 1, since + 1)).isEmpty();
+  }
+
+  private static Optional<String> euLost(FleetView view, long sinceNanos, long nowNanos) {
+    return view.unexplained(List.of(new Loss("eu", sinceNanos)), nowNanos);
   }
 
   /** Three clusters whose primaries stand in eu, one each in us and ap. */

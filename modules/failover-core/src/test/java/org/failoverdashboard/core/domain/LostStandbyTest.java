@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,54 @@ class LostStandbyTest {
     assertThat(only(alone.maintenance("beta")).isMisled(upstream, later)).isFalse();
     assertThat(only(withoutFeeder()).isMisled(upstream, soon)).isTrue();
     assertThat(only(withoutFeeder()).isMisled(upstream, TestCluster.NOW)).isFalse();
+  }
+
+  @Test
+  void whileCommitsWaitAFeederIsGivenFourSeconds() {
+    ConnectionString upstream = ConnectionString.parse("host=beta");
+    TestCluster cluster =
+        TestCluster.healthy()
+            .refusesFor("beta", Duration.ofSeconds(4))
+            .receivesNothing("gamma", 1000);
+
+    assertThat(only(cluster).isMisled(upstream, TestCluster.NOW - 1)).isFalse();
+    assertThat(only(cluster).isMisled(upstream, TestCluster.NOW)).isTrue();
+  }
+
+  @Test
+  void aFeederThatOnlyKeepsThisProgramOutIsNotLost() {
+    long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
+    TestCluster cluster =
+        TestCluster.healthy()
+            .fails("beta", FailureKind.AUTHENTICATION)
+            .receivesNothing("gamma", 1000);
+
+    assertThat(only(cluster).isMisled(ConnectionString.parse("host=beta"), later)).isFalse();
+  }
+
+  /** As where all servers are given the same list of hosts. */
+  @Test
+  void nobodyIsACascadeOfItself() {
+    TestCluster cluster = failedOver().readOnly("alpha", 1000, 1).streams("gamma", 900, 1, "alpha");
+
+    assertThat(only(cluster).isCascade(ConnectionString.parse("host=alpha,gamma"))).isFalse();
+  }
+
+  @Test
+  void whoCallsThePrimaryByAnAliasStreamsFromItWhereThatListsIt() {
+    TestCluster cluster = TestCluster.healthy().streams("gamma", 1000, 1, "db");
+    assertThat(LostStandby.direct(cluster.observations()))
+        .extracting(each -> each.node().name())
+        .containsExactly("beta");
+
+    assertThat(LostStandby.direct(cluster.sends("alpha", 1, "gamma", "quorum").observations()))
+        .extracting(each -> each.node().name())
+        .containsExactly("beta", "gamma");
+  }
+
+  @Test
+  void theFirstTimelineHasNoHistoryToBeRead() {
+    assertThat(only(withoutFeeder()).obstacle(Set.of())).isEmpty();
   }
 
   static Stream<Arguments> histories() {

@@ -11,6 +11,7 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,7 @@ class PatroniRulesTest {
   private static Stream<Case> cases() {
     return Stream.of(
         switchover("beta", WELL, null),
+        switchover("beta", patroni(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
         switchover(null, WELL, null),
         switchover("gamma", WELL, "knows no member gamma; it knows: alpha, beta"),
         switchover("beta", patroni(true, ALPHA, BETA), null),
@@ -137,6 +139,36 @@ class PatroniRulesTest {
         .extracting(Decision::reason)
         .asString()
         .contains("beta stands in region-alpha, which is closed");
+  }
+
+  @Test
+  void wherePatroniWouldTakeNobodyItsRefusalOfTheBestIsTold() {
+    Snapshot closed = TestCluster.healthy().snapshot().closing(Set.of("region-gamma"));
+
+    assertThat(PatroniRules.decide(closed, Outcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
+        .returns(Outcome.REFUSE, Decision::outcome)
+        .returns("beta is no choice: its tags in Patroni let nobody promote it", Decision::reason);
+  }
+
+  @Test
+  void whatPatroniIsAskedIsSaid() {
+    TestCluster well = TestCluster.healthy();
+    NodeId beta = well.node("beta").id();
+    Snapshot dead = TestCluster.dead().snapshot();
+
+    assertThat(PatroniRules.decide(well.snapshot(), Outcome.SWITCH_OVER, beta, WELL).reason())
+        .isEqualTo("Patroni is asked to switch over from alpha to beta, and decides itself");
+    assertThat(PatroniRules.decide(dead, Outcome.FAIL_OVER, beta, patroni(false, BETA)).reason())
+        .isEqualTo("Patroni is asked to fail over to beta, and decides itself");
+  }
+
+  @Test
+  void theLeadingNodeIsTheOneWhoseMemberLeads() {
+    TestCluster cluster = TestCluster.healthy();
+    PatroniCluster undeclared = patroni(false, member("delta", "leader", "running"), BETA);
+
+    assertThat(AHEAD.leader(cluster.cluster())).contains(cluster.node("beta"));
+    assertThat(undeclared.leader(cluster.cluster())).isEmpty();
   }
 
   /** Names need not be the same here and there. */

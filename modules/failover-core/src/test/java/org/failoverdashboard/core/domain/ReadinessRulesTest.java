@@ -153,4 +153,37 @@ class ReadinessRulesTest {
                 .outcome())
         .isEqualTo(outcome);
   }
+
+  @Test
+  void whereNothingMayBeChangedTheRefusalSaysWhy() {
+    Readiness readiness = found(false, Severity.FORBIDS_FAILOVER, "alpha").asWatchedOnly();
+
+    assertThat(ReadinessRules.permitted(TestCluster.dead().snapshot().decide(), readiness))
+        .returns("watched-only", Decision::rule)
+        .returns("alpha is broken", Decision::reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, FORBIDS_FAILOVER, primary-dead",
+    "true, FORBIDS_FAILOVER, not-ready",
+    "true, WORTH_KNOWING, primary-dead",
+  })
+  void whatLeavesOnlyOrdersForbidsThePromiseWhereSomebodyElseDecides(
+      boolean watchedOnly, Severity severity, String rule) {
+    Readiness readiness = found(watchedOnly, severity, "alpha");
+
+    assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).rule())
+        .isEqualTo(rule);
+  }
+
+  @Test
+  void whatIsWorseAfterAFailoverIsSaidOnlyWhereOneIsPromised() {
+    Readiness readiness = found(false, Severity.WORTH_KNOWING, "beta");
+
+    assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).reason())
+        .endsWith("; beta is broken");
+    assertThat(ReadinessRules.promise(cluster.snapshot(), readiness).reason())
+        .doesNotContain("is broken");
+  }
 }

@@ -212,6 +212,27 @@ class StormBrakeTest {
     assertThat(brake.look(oneElsewhere().failing(4).lost("eu").view(), later(20))).isEmpty();
   }
 
+  @ParameterizedTest(name = "after {0} s: {1}")
+  @CsvSource({"10, true", "11, false"})
+  void doubtAboutARegionThatWasFoundLostIsAStormOnlyWhileTheLossIsNew(int seconds, boolean storm) {
+    brake.look(threeRegions().lost("eu").view(), later(0));
+    brake.look(threeRegions().lost("eu").view(), later(5));
+
+    FleetView doubtful = threeRegions().lost("eu").unasked("ap").view();
+
+    assertThat(brake.look(doubtful, later(seconds)).isPresent()).isEqualTo(storm);
+  }
+
+  @ParameterizedTest(name = "after {0} s: {1}")
+  @CsvSource({"11, true", "60, true", "61, false"})
+  void aFailureThatNothingExplainsCountsWithOthersForAMinute(int seconds, boolean storm) {
+    for (int second = 0; second < seconds; second++) {
+      brake.look(fleet(clusters(1), 9), at(second));
+    }
+
+    assertThat(brake.look(fleet(clusters(3), 9), at(seconds)).isPresent()).isEqualTo(storm);
+  }
+
   private static TestFleet oneElsewhere() {
     return new TestFleet().clusters(4, "eu", "us").clusters(1, "us").clusters(1, "ap", "us");
   }

@@ -46,6 +46,12 @@ class SwitchoverRulesTest {
   static Stream<Arguments> preferences() {
     return Stream.of(
         Arguments.of("by name", TestCluster.healthy().listed("gamma", "beta"), "beta, gamma"),
+        Arguments.of(
+            "by name, whoever has more", TestCluster.healthy().streams("beta", 900), "beta, gamma"),
+        Arguments.of(
+            "by what holds its replay up before priority",
+            TestCluster.healthy().streamsHeldUpBySessions("beta", 1000).priority("beta", 5),
+            "gamma, beta"),
         Arguments.of("by priority", TestCluster.healthy().priority("gamma", 5), "gamma, beta"),
         Arguments.of(
             "by region before priority",
@@ -94,6 +100,11 @@ class SwitchoverRulesTest {
         Arguments.of("does not stream", TestCluster.healthy().receivesNothing("beta", 1000)),
         Arguments.of("does not stream", TestCluster.healthy().connects("beta", 1000)),
         Arguments.of("and have 0", TestCluster.healthy().connects("gamma", 1000)),
+        Arguments.of(
+            "streams from gamma, not from the primary",
+            TestCluster.healthy().streams("beta", 1000, 1, "gamma")),
+        Arguments.of(
+            "would not take writes soon", TestCluster.healthy().streamsDelayed("beta", 1000)),
         Arguments.of("does not answer", TestCluster.healthy().refuses("beta")),
         Arguments.of("replay paused", TestCluster.healthy().replayPaused("beta", 1000)),
         Arguments.of("is on timeline 2", TestCluster.healthy().receivesNothing("beta", 1000, 2)),
@@ -148,6 +159,13 @@ class SwitchoverRulesTest {
     Decision decision = switchOver(cluster.synchronous("").writes("alpha", 1000), "beta");
 
     assertThat(decision.reason()).startsWith("beta becomes the primary");
+  }
+
+  @Test
+  void sessionsThatHoldItsReplayUpDoNotBarATarget() {
+    TestCluster cluster = TestCluster.healthy().streamsHeldUpBySessions("beta", 1000);
+
+    assertThat(switchOver(cluster, "beta").outcome()).isEqualTo(Outcome.SWITCH_OVER);
   }
 
   @Test

@@ -26,7 +26,7 @@ class WaitForNobodyTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "null", "*", "ANY 1 (failover)"})
+  @ValueSource(strings = {"", "\"", "null", "*", "ANY 1 (failover)"})
   void whatPeopleSetIsNotTakenForIt(String names) {
     assertThat(WaitForNobody.isIn(names)).isFalse();
   }

@@ -74,6 +74,16 @@ class FleetBrakeTest {
   }
 
   @Test
+  void aReleaseAtAnotherObserverTakesItOffHereUntold() {
+    brake.look(failing(0, 1, 2));
+
+    assertThat(brake.takeOff()).isTrue();
+
+    assertThat(brake.look(failing(0, 1, 2))).isNull();
+    assertThat(room.toldTypes()).containsExactly("fleet.storm_brake_engaged");
+  }
+
+  @Test
   void anOperatorReleasesItAndTheNextStormIsToldAgain() {
     brake.look(failing(0, 1, 2));
     assertThat(brake.storm().orElseThrow().failing()).isEqualTo(3);

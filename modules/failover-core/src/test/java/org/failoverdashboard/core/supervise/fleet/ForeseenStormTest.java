@@ -2,10 +2,12 @@ package org.failoverdashboard.core.supervise.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
+import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
@@ -40,6 +42,15 @@ class ForeseenStormTest {
 
     assertThat(brake.on()).isTrue();
     assertThat(situation.foresee(node -> false)).isNotNull();
+  }
+
+  @Test
+  void onePrimaryThatIsSupposedToBeLostCountsWithThoseThatAre() {
+    room.fleet.addAll(TestFleet.scattered(6).failing(0, 1).seen());
+
+    assertThat(situation.ifPrimaryLost(room.fleet.getLast()).circumstances().storm())
+        .isEqualTo(
+            new Storm(3, 6, Duration.ZERO, "all over the world (region-0, region-1, region-5)"));
   }
 
   private Situation situation() {

@@ -7,14 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which of many lost clusters begin, and which wait. */
 public class PrecedenceTest {
@@ -75,6 +80,80 @@ public class PrecedenceTest {
 
     assertThat(waits).isSorted();
     assertThat(waits.getLast()).isEqualTo(waits.get(Precedence.AT_ONCE).multipliedBy(2));
+  }
+
+  @Test
+  void aPlaceIsItsHoldersForTheWholeTime() {
+    takeAllPlaces();
+
+    now += Precedence.HELD.toNanos();
+
+    assertThat(mayBegin(cluster(100, "next"))).isFalse();
+    assertThat(mayBegin(cluster(0, "begun"))).as("it asks again").isTrue();
+  }
+
+  @Test
+  void whoeverDoesNotAskAgainLosesItsTurn() {
+    takeAllPlaces();
+    Duration wait = Duration.ZERO;
+    for (int number = 0; number < Precedence.AT_ONCE; number++) {
+      wait = precedence.wait(cluster(50 + number, "orders" + number, "tier-1"), fleet, now);
+    }
+    Cluster mails = cluster(100, "mails");
+
+    now += wait.plus(Precedence.HELD).toNanos();
+    assertThat(mayBegin(mails)).isFalse();
+
+    now++;
+    assertThat(mayBegin(mails)).isTrue();
+  }
+
+  @Test
+  void noSecondPlaceIsKeptForWhoeverHasBegun() {
+    now = TestCluster.NOW;
+    for (int number = 1; number < Precedence.AT_ONCE; number++) {
+      Cluster orders = cluster(number, "orders" + number, "tier-1");
+      fleet.add(lost(orders));
+      assertThat(mayBegin(orders)).isTrue();
+    }
+
+    assertThat(mayBegin(cluster(100, "mails"))).isTrue();
+  }
+
+  static Stream<Arguments> notExpected() {
+    return Stream.of(
+        Arguments.of(
+            "whose primary only rejects this program",
+            TestCluster.healthy().fails("alpha", FailureKind.AUTHENTICATION),
+            Diagnosis.Kind.PRIMARY_REJECTING),
+        Arguments.of(
+            "of which nobody knows since when it is lost",
+            new TestCluster(),
+            Diagnosis.Kind.PRIMARY_SUSPECTED),
+        Arguments.of(
+            "that has had its moment",
+            TestCluster.healthy().refusesFor("alpha", Precedence.EXPECTED),
+            Diagnosis.Kind.PRIMARY_DEAD));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("notExpected")
+  void noPlaceIsKeptForACluster(String which, TestCluster like, Diagnosis.Kind kind) {
+    now = TestCluster.NOW;
+    for (int number = 0; number < Precedence.AT_ONCE; number++) {
+      Cluster orders = cluster(number, "orders" + number, "tier-1");
+      fleet.add(
+          new ClusterObserved(
+              new ClusterObservations(orders, like.observations().nodes()),
+              new Diagnosis(kind, orders.primary(), "as the test says")));
+    }
+
+    assertThat(mayBegin(cluster(100, "mails"))).isTrue();
+  }
+
+  private void takeAllPlaces() {
+    IntStream.range(0, Precedence.AT_ONCE)
+        .forEach(number -> assertThat(mayBegin(cluster(number, "begun"))).isTrue());
   }
 
   private boolean mayBegin(Cluster cluster) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.Circumstances;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SituationTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
@@ -166,6 +168,73 @@ class SituationTest {
     situation.observers(List.of(here, lost));
     room.seen = TestCluster.dead().region("beta", "region-alpha");
     assertThat(circumstances().required(2)).as("a server there answers").isEqualTo(2);
+  }
+
+  @Test
+  void everyObserverThatIsHeardElsewhereIsStillAsked() {
+    room.seen = TestCluster.dead().observersRequired(3);
+    assertThat(situation.observersRequired(room.observed())).isEqualTo(3);
+
+    situation.observers(
+        List.of(
+            new Situation.KnownObserver("here", "us", false),
+            new Situation.KnownObserver("yonder", "ap", false),
+            new Situation.KnownObserver("there", "region-alpha", true)));
+
+    assertThat(situation.observersRequired(room.observed())).isEqualTo(2);
+  }
+
+  @Test
+  void whoDoesNotSayWhereItRunsIsNotExcused() {
+    room.seen = TestCluster.dead();
+    situation.observers(
+        List.of(
+            new Situation.KnownObserver("here", "us", false),
+            new Situation.KnownObserver("there", null, true)));
+
+    assertThat(circumstances().required(2)).isEqualTo(2);
+  }
+
+  @Test
+  void aStormThatASharedLookMissedIsSeenBeforeAFailoverBegins() {
+    room.seen = TestCluster.dead();
+    fleet(Kind.HEALTHY, 0, 60);
+    assertThat(situation.stillHolds(situation.routine(room.observed()))).isTrue();
+
+    room.fleet.clear();
+    fleet(Kind.PRIMARY_DEAD, 30, 60);
+    Snapshot shared = situation.routine(room.observed());
+
+    assertThat(shared.circumstances().storm()).isNull();
+    assertThat(situation.stillHolds(shared)).isFalse();
+  }
+
+  @Test
+  void aSmallFleetIsLookedAtAnewEachTime() {
+    fleet(Kind.PRIMARY_SUSPECTED, 1, 19);
+    assertThat(situation.suspected()).isEqualTo(1);
+
+    room.fleet.clear();
+    fleet(Kind.PRIMARY_SUSPECTED, 2, 19);
+    assertThat(situation.suspected()).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "the other is silent: {0}")
+  @ValueSource(booleans = {true, false})
+  void anObserverIsAloneWhereNoOtherIsHeard(boolean silent) {
+    situation.observers(
+        List.of(
+            new Situation.KnownObserver("here", "us", false),
+            new Situation.KnownObserver("there", "eu", silent)));
+
+    assertThat(situation.isAlone()).isEqualTo(silent);
+  }
+
+  @Test
+  void tellsWhichRegionsAreClosed() {
+    situation.closed(Set.of("eu"));
+
+    assertThat(situation.closed()).containsExactly("eu");
   }
 
   private @Nullable Storm storm(Kind here) {

@@ -1,0 +1,76 @@
+package org.failoverdashboard.core.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Whom somebody else has promoted is followed, where that one decides about the cluster. */
+class PromotedElsewhereTest {
+  private final TestCluster cluster =
+      TestCluster.dead().writes("beta", 2000, 2).diagnosed(Kind.PRIMARY_DEAD);
+
+  @Test
+  void whoeverRoseWhenThePrimaryWasLostIsPublished() {
+    assertThat(follow(cluster, Outcome.REFUSE).orElseThrow())
+        .returns("promoted-elsewhere", Decision::rule)
+        .returns(Outcome.ADOPT, Decision::outcome)
+        .returns(cluster.node("beta").id(), Decision::subject);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void whatTheRulesHaveDecidedIsNotOverruled(Outcome decided) {
+    Set<Outcome> undecided = Set.of(Outcome.REFUSE, Outcome.ASK_WITNESSES, Outcome.WATCH);
+
+    assertThat(follow(cluster, decided).isPresent()).isEqualTo(undecided.contains(decided));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPrimaryThatMayLiveIsNotGivenUp(Kind kind) {
+    assertThat(follow(cluster.diagnosed(kind), Outcome.WATCH).isPresent())
+        .isEqualTo(kind == Kind.PRIMARY_DEAD || kind == Kind.NO_PRIMARY);
+  }
+
+  @ParameterizedTest(name = "for {0} ms: {1}")
+  @CsvSource({"499, false", "500, true", "2000, true"})
+  void aSuspectedPrimaryIsGivenUpAfterTheSilenceLimit(long milliseconds, boolean followed) {
+    TestCluster suspected =
+        TestCluster.healthy()
+            .refusesFor("alpha", Duration.ofMillis(milliseconds))
+            .writes("beta", 2000, 2)
+            .diagnosed(Kind.PRIMARY_SUSPECTED);
+
+    assertThat(follow(suspected, Outcome.ASK_WITNESSES).isPresent()).isEqualTo(followed);
+  }
+
+  @Test
+  void whoeverTookWritesBesideThePrimaryIsNotFollowed() {
+    TestCluster beside =
+        TestCluster.healthy()
+            .writes("beta", 2000, 2)
+            .writes("alpha", 1500)
+            .refuses("alpha")
+            .diagnosed(Kind.PRIMARY_DEAD);
+
+    assertThat(follow(beside, Outcome.REFUSE)).isEmpty();
+  }
+
+  private static Optional<Decision> follow(TestCluster seen, Outcome decided) {
+    return ReadinessRules.follow(
+        seen.snapshot(),
+        new Decision(
+            "a-rule", decided, "a reason", null, List.of(), null, List.of(), List.of(), List.of()));
+  }
+}
