@@ -3,9 +3,17 @@ package org.failoverdashboard.core.supervise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.plan.Patience;
+import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
@@ -266,6 +274,113 @@ class FollowersTest {
     assertThat(room.records.log).hasSize(4);
     assertThat(room.toldTypes()).containsExactly("node.follow_failed");
     assertThat(room.told.getFirst().reason()).contains("gamma does not do it");
+    assertThat(room.told.getFirst().reason()).endsWith("the log of its server on gamma says why");
+  }
+
+  @Test
+  void whatFailedIsNotTriedAgainWithinFiveSeconds() {
+    room.servers.failing.add("follow gamma");
+    tendFromTheStart();
+
+    room.passes(Duration.ofSeconds(5).minusNanos(1));
+    tend();
+
+    assertThat(room.records.log).hasSize(1);
+  }
+
+  /** Its log says nothing until it has replayed that. */
+  @Test
+  void whatHoldsUpTheReplayOfOneThatDoesNotFollowIsTold() {
+    room.seen =
+        new TestCluster()
+            .published("beta")
+            .writes("beta", 2000)
+            .streams("alpha", 2000, 1, "beta")
+            .streamsDelayed("gamma", 2000);
+    room.records.away.add(room.seen.node("gamma").id());
+    room.servers.failing.add("follow gamma");
+
+    tendFromTheStart();
+
+    assertThat(room.told.getFirst().reason())
+        .contains("it replays what it holds first: ", "recovery_min_apply_delay");
+  }
+
+  @Test
+  void whoDoesNotLeadNeedNotLookAgainForALostStandby() {
+    room.records.own = 2;
+
+    assertThat(tend()).isFalse();
+  }
+
+  @Test
+  void theOnlyStandbyCannotHaveStayedWithAnother() {
+    room.seen =
+        new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
+
+    tend();
+
+    assertThat(room.records.askedOf).isEmpty();
+  }
+
+  @Test
+  void whatIsUnderWayIsNotBegunAgainUntilItWasStopped() throws InterruptedException {
+    Unending work = new Unending();
+    Followers slow =
+        new Followers(
+            new Means(
+                room,
+                room.records,
+                room.records,
+                room.servers,
+                work,
+                room.emitter(),
+                room,
+                Patience.DEFAULT),
+            situation);
+    for (int hours = 0; hours < 3; hours++) {
+      slow.tend(room.seen.observations(), room.records.own);
+      room.passes(Duration.ofHours(1));
+    }
+
+    slow.leave();
+    slow.tend(room.seen.observations(), room.records.own);
+
+    assertThat(work.log).containsExactly("begun", "stopped", "begun");
+  }
+
+  private static final class Unending implements Together {
+    private final List<String> log = new ArrayList<>();
+
+    @Override
+    public <T> Pending<T> begin(Collection<Node> nodes, Task<T> task) {
+      log.add("begun");
+      return new Pending<>() {
+        @Override
+        public Map<Node, T> await() {
+          throw new AssertionError("it would never return");
+        }
+
+        @Override
+        public void cancel() {
+          log.add("stopped");
+        }
+      };
+    }
+  }
+
+  @Test
+  void standbysThatWereLeftCutAreReattachedOnlyOnceAllHaveTheirUpstream() {
+    ClusterObservations cut = TestCluster.leftCut().cut("gamma", 1000).observations();
+    room.records.changed = true;
+    assertThat(followers.reattach(cut, room.records.own)).as("unrecorded").isFalse();
+
+    room.records.changed = false;
+    room.servers.failing.add("restore gamma");
+    assertThat(followers.reattach(cut, room.records.own)).as("one of two").isFalse();
+
+    room.servers.failing.clear();
+    assertThat(followers.reattach(cut, room.records.own)).isTrue();
   }
 
   private void tendFromTheStart() {

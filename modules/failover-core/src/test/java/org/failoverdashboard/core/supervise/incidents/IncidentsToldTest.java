@@ -38,6 +38,7 @@ class IncidentsToldTest {
     assertThat(only("incident.promoted").payload())
         .containsEntry("node", "beta")
         .containsEntry("timeline", 2)
+        .containsEntry("loss_excluded", true)
         .containsEntry("loss_bytes", 0L);
     assertThat(only("incident.published").payload()).containsEntry("term", 8L);
     DomainEvent again = only("incident.streaming_again");

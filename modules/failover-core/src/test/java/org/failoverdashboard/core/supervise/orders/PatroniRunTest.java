@@ -2,10 +2,13 @@ package org.failoverdashboard.core.supervise.orders;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.PatroniCluster;
@@ -28,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Patroni decides about the cluster: it is asked, and nothing is done to a server from here. */
 class PatroniRunTest implements Patroni {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final Meanwhile time = new Meanwhile(room);
   private final List<String> asked = new ArrayList<>();
   private Runnable onOrder = () -> {};
   private Together together = room;
@@ -75,7 +79,7 @@ class PatroniRunTest implements Patroni {
             room.servers,
             together,
             room.emitter(),
-            room,
+            time,
             Patience.DEFAULT,
             this);
     return room.supervisor(means);
@@ -159,6 +163,8 @@ class PatroniRunTest implements Patroni {
     assertThat(room.told.getLast().type()).isEqualTo("incident.restored");
     assertThat(room.told.getLast().reason())
         .contains("Patroni: candidate name does not match with sync_standby");
+    assertThat(room.records.open).isEmpty();
+    assertThat(time.waited()).as("nothing is to come of it").isZero();
   }
 
   /** Patroni promoted somebody else by itself, and refused what was ordered. */
@@ -199,6 +205,7 @@ class PatroniRunTest implements Patroni {
 
     assertThat(asked).isEmpty();
     assertThat(room.records.log).contains("hand to Patroni", "refuse patroni");
+    assertThat(room.told.getLast().reason()).contains("it was not asked", "order it again");
   }
 
   @Test
@@ -229,6 +236,7 @@ class PatroniRunTest implements Patroni {
 
     assertThat(room.records.log).contains("refuse patroni");
     assertThat(room.told.getLast().reason()).contains("nothing was heard of the request");
+    assertThat(time.waited().toSeconds()).isEqualTo(180);
   }
 
   @Test
@@ -265,5 +273,120 @@ class PatroniRunTest implements Patroni {
     assertThat(asked).containsExactly("FAIL_OVER from alpha to beta");
     assertThat(room.records.log)
         .containsSubsequence("hand to Patroni", "adopt", "carry out patroni");
+  }
+
+  /** Patroni switched over by itself, and the new primary is about to be published. */
+  @Test
+  void whoFollowsANodeOfItsOwnClusterIsNotWithdrawn() throws InterruptedException {
+    room.seen.writes("beta", 1100, 2).streams("alpha", 1100, 2, "beta");
+
+    supervisor().consider();
+
+    assertThat(room.records.log).doesNotContain("withdraw");
+  }
+
+  @Test
+  void anOrderWithoutAnAnswerWasNotCarriedOutWhereAnotherLeads() throws InterruptedException {
+    answer = new Answer(false, true, "no answer within 90 s");
+    onOrder =
+        () ->
+            room.seen =
+                new TestCluster()
+                    .writes("gamma", 1100, 2)
+                    .streams("alpha", 1100, 2, "gamma")
+                    .streams("beta", 1100, 2, "gamma");
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(room.records.log).containsSubsequence("adopt", "refuse patroni");
+  }
+
+  /** Patroni took 20 s to stop alpha, in which clients still wrote. */
+  @Test
+  void theOutageIsCountedFromWhenTheOldPrimaryTookNoMoreWrites() throws InterruptedException {
+    room.passes(Duration.ofSeconds(-80)); // so that alpha is seen to refuse when it does
+    time.after(20, () -> room.seen.refuses("alpha"));
+    time.after(23, this::betaLeads);
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(told("incident.writable").get("rto_ms"))
+        .asInstanceOf(InstanceOfAssertFactories.DOUBLE)
+        .isBetween(3_000.0, 3_100.0);
+    assertThat(told("incident.published")).containsEntry("term", 8L);
+  }
+
+  /** A receiver on the old timeline has yet to get to the new primary's. */
+  @ParameterizedTest
+  @ValueSource(strings = {"alpha", "gamma"})
+  void aSwitchoverEndsWhenAllStreamOnTheNewTimeline(String last) throws InterruptedException {
+    onOrder =
+        () -> {
+          betaLeads();
+          room.seen.streams(last, 1000, 1, "beta");
+        };
+    time.after(10, this::betaLeads);
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(time.waited()).hasSeconds(10);
+    assertThat(told("incident.streaming_again"))
+        .containsEntry("nodes", List.of("alpha", "gamma"))
+        .containsEntry("missing", List.of());
+  }
+
+  @Test
+  void aFailoverDoesNotWaitForThePrimaryThatWasLost() throws InterruptedException {
+    room.seen = TestCluster.dead();
+    onOrder = () -> room.seen.writes("beta", 1100, 2).streams("gamma", 1100, 2, "beta");
+
+    order(PlacedOrder.Kind.FAILOVER);
+
+    assertThat(time.waited()).isZero();
+    assertThat(told("incident.streaming_again"))
+        .containsEntry("nodes", List.of("gamma"))
+        .containsEntry("missing", List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whoDoesNotStreamAMinuteLaterIsToldAsMissing(boolean answered) throws InterruptedException {
+    answer = new Answer(answered, true, "whatever it says");
+    onOrder =
+        () -> {
+          betaLeads();
+          room.seen.receivesNothing("alpha", 1000).receivesNothing("gamma", 1000);
+        };
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(time.waited().toSeconds()).isEqualTo(60);
+    assertThat(told("incident.streaming_again"))
+        .containsEntry("missing", List.of("alpha", "gamma"));
+    assertThat(room.records.log).contains("carry out patroni");
+    assertThat(room.records.open).isEmpty();
+  }
+
+  /** The incident could not be recorded at first, and somebody has to end it. */
+  @Test
+  void whereNobodyTakesWritesInTheEndTheIncidentStaysOpen() throws InterruptedException {
+    room.records.down.add("opened");
+    answer = new Answer(false, true, "Switchover failed");
+    onOrder =
+        () -> {
+          room.records.down.clear();
+          room.seen = TestCluster.dead();
+        };
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(told("incident.blocked")).containsEntry("reason", "Patroni: Switchover failed");
+    assertThat(room.toldTypes()).doesNotContain("incident.restored");
+    assertThat(room.records.open).hasSize(1);
+  }
+
+  private Map<String, Object> told(String type) {
+    assertThat(room.toldTypes()).containsOnlyOnce(type);
+    return room.told.get(room.toldTypes().indexOf(type)).payload();
   }
 }

@@ -202,6 +202,7 @@ class RejoinerTest {
     tendFromTheStart();
 
     assertThat(begun).isEmpty();
+    assertThat(room.replaced).isEmpty();
   }
 
   @Test
@@ -314,6 +315,20 @@ class RejoinerTest {
     assertThat(begun).as("it did not come up").hasSize(2);
   }
 
+  @Test
+  void whoHasReplayedAllItHoldsAndDoesNotFollowIsMadeAStandbyAnew() throws LedgerException {
+    leftOver(false);
+    room.passes(Duration.ofMinutes(-1)); // before alpha is restarted
+    tendFromTheStart();
+    endLast(true);
+    room.seen = failedOver().restarted("alpha").streamsDelayed("alpha", 1000);
+    room.passes(Duration.ofSeconds(5));
+
+    rejoiner.tend();
+
+    assertThat(begun).hasSize(2);
+  }
+
   /** Nobody leads it to another one by SQL before it is consistent. */
   @Test
   void whoStartsTowardsAPrimaryThatIsReplacedIsMadeAStandbyAnew() throws LedgerException {
@@ -339,6 +354,17 @@ class RejoinerTest {
 
     assertThat(begun).isEmpty();
     assertThat(room.told).isEmpty();
+  }
+
+  @Test
+  void anotherDatabaseAtItsAddressDoesNotEndTheWorkOnIt() throws LedgerException {
+    leftOver(false);
+    tendFromTheStart();
+    room.seen = failedOver().stranger("alpha", 1100);
+
+    rejoiner.tend();
+
+    assertThat(situation.workedOn()).containsExactly(room.seen.node("alpha").id());
   }
 
   /** Its crash recovery ends with writes that nobody needs. */
@@ -409,6 +435,7 @@ class RejoinerTest {
     without.tend();
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
     assertThat(room.told.getFirst().reason()).contains("alpha must be made a standby of beta");
+    assertThat(room.told.getFirst().reason()).as("its own name").doesNotContain("application_name");
 
     room.passes(Duration.ofSeconds(5));
     without.tend();

@@ -1,0 +1,90 @@
+package org.failoverdashboard.core.supervise.incidents;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.IncidentPhase;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.regions.api.events.Actor;
+import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An incident that has just begun, and of which nothing was told yet. */
+class OpenIncidentTest {
+  private static final UUID ID = new UUID(0, 8);
+  private static final Actor HERE = Actor.observer("here");
+
+  private final FakeRoom room = new FakeRoom(TestCluster.dead());
+  private final OpenIncident open =
+      new OpenIncident(
+          ID, "orders", "alpha", "east", OptionalLong.of(room.nanos), HERE, room.emitter());
+
+  @Test
+  void theBeginOfTheOutageStaysAsItWasOnceItIsTold() {
+    room.passes(Duration.ofSeconds(20));
+    open.outageBegan(OptionalLong.empty());
+    tell(IncidentPhase.QUIESCED);
+    room.passes(Duration.ofSeconds(3));
+    open.outageBegan(OptionalLong.empty());
+
+    assertThat(open.withOutage("rto_ms", Map.of())).containsEntry("rto_ms", 3_000.0);
+  }
+
+  @Test
+  void itIsForTheLeaderToEndUnlessItCouldNotBeRecorded() {
+    assertThat(open.endsHere()).isFalse();
+
+    open.endHere();
+    assertThat(open.endsHere()).isTrue();
+  }
+
+  @Test
+  void itAwaitsAStandbyFromWhenThatIsToldUntilAWriteIsAcknowledged() {
+    assertThat(open.awaitsStandby()).isFalse();
+
+    tell(IncidentPhase.AWAITING_STANDBY);
+    assertThat(open.awaitsStandby()).isTrue();
+
+    tell(IncidentPhase.WRITABLE);
+    assertThat(open.awaitsStandby()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMMITS_STALLED, STALL", "WRITES_STALLED, STALL", "PRIMARY_DEAD,"})
+  void itIsAStallOnlyWhereThePrimaryAnswers(Diagnosis.Kind diagnosed, @Nullable String kind) {
+    open.suspected(new Diagnosis(diagnosed, room.seen.cluster().primary(), "evidence"));
+
+    assertThat(room.told.getFirst().payload().get("kind")).isEqualTo(kind);
+  }
+
+  @Test
+  void whatIsBlockedIsToldAfterItsBeginning() {
+    assertThat(open.isBlocked()).isFalse();
+
+    open.blocked("suspended", "the control database is down", Map.of());
+
+    assertThat(open.isBlocked()).isTrue();
+    assertThat(room.toldTypes()).containsExactly("incident.suspected", "incident.blocked");
+  }
+
+  /** The store takes each id once. */
+  @Test
+  void onlyTheEventThatItBeginsWithHasItsId() {
+    tell(IncidentPhase.ORDERED);
+    tell(IncidentPhase.QUIESCED);
+
+    assertThat(room.told).extracting(DomainEvent::id).startsWith(ID).doesNotHaveDuplicates();
+  }
+
+  private void tell(IncidentPhase phase) {
+    open.phase(phase, HERE, "why", Map.of());
+  }
+}

@@ -1,0 +1,47 @@
+package org.failoverdashboard.core.supervise.orders;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.regions.api.time.Time;
+
+/** The time of a room in which things happen while an order waits for them. */
+final class Meanwhile implements Time {
+  private final FakeRoom room;
+  private final NavigableMap<Long, Runnable> due = new TreeMap<>();
+  private Duration waited = Duration.ZERO;
+
+  Meanwhile(FakeRoom room) {
+    this.room = room;
+  }
+
+  /** That happens once so many more seconds were waited. */
+  void after(int seconds, Runnable happens) {
+    due.put(waited.plusSeconds(seconds).toNanos(), happens);
+  }
+
+  Duration waited() {
+    return waited;
+  }
+
+  @Override
+  public Instant now() {
+    return room.now();
+  }
+
+  @Override
+  public long nanoTime() {
+    return room.nanoTime();
+  }
+
+  @Override
+  public void sleep(Duration duration) {
+    room.passes(duration);
+    waited = waited.plus(duration);
+    while (!due.isEmpty() && due.firstKey() <= waited.toNanos()) {
+      due.pollFirstEntry().getValue().run();
+    }
+  }
+}
