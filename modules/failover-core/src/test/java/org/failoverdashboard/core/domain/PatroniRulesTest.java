@@ -58,7 +58,8 @@ class PatroniRulesTest {
   private static Stream<Case> cases() {
     return Stream.of(
         switchover("beta", WELL, null),
-        switchover("beta", patroni(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
+        switchover(
+            "beta", patroni(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
         switchover(null, WELL, null),
         switchover("gamma", WELL, "knows no member gamma; it knows: alpha, beta"),
         switchover("beta", patroni(true, ALPHA, BETA), null),

@@ -203,7 +203,9 @@ class WhoActsTest {
         .containsExactly("beta");
   }
 
-  /** By this text it is seen whether somebody wrote there since: also what cannot be read counts. */
+  /**
+   * By this text it is seen whether somebody wrote there since: also what cannot be read counts.
+   */
   @Test
   void allThatStandsOnANodeIsToldInOrder() {
     servers

@@ -315,8 +315,7 @@ class FollowersTest {
 
   @Test
   void theOnlyStandbyCannotHaveStayedWithAnother() {
-    room.seen =
-        new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
+    room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
 
     tend();
 

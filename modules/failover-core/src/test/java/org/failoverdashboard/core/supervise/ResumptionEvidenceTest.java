@@ -170,7 +170,11 @@ class ResumptionEvidenceTest {
   @Test
   void whoWroteBesideTheOldPrimaryDoesNotTakeThePlaceOfAChosenOneThatIsGone()
       throws InterruptedException {
-    room.seen.writes("gamma", 1100, 2).writes("alpha", 1000).refuses("alpha").refusesForLong("beta");
+    room.seen
+        .writes("gamma", 1100, 2)
+        .writes("alpha", 1000)
+        .refuses("alpha")
+        .refusesForLong("beta");
 
     resume(room.claim());
 

@@ -23,7 +23,9 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
     carryOut(null);
 
-    assertThat(sent).map(Duration::toMillis).containsExactly(0L, 5_000L, 10_000L, 15_000L, 20_000L, 25_000L);
+    assertThat(sent)
+        .map(Duration::toMillis)
+        .containsExactly(0L, 5_000L, 10_000L, 15_000L, 20_000L, 25_000L);
     assertThat(told).containsExactly(BACK, AS_BEFORE);
     assertThat(time.waited()).hasSeconds(30);
     assertThat(payloadOf("incident.restored"))
@@ -49,7 +51,8 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void aClusterThatTakesNoWritesAnHourAfterItsPromotionIsLeftToPeople() throws InterruptedException {
+  void aClusterThatTakesNoWritesAnHourAfterItsPromotionIsLeftToPeople()
+      throws InterruptedException {
     upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
     time.after(1, () -> room.passes(Duration.ofHours(1)));
 

@@ -151,10 +151,7 @@ abstract class TwoClusters implements Patroni {
             time,
             Patience.DEFAULT,
             this);
-    Begun begun =
-        recorded == null
-            ? null
-            : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
+    Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
     ClusterSupervisor supervisor = room.supervisor(means);
     supervisor.carryOut(
         new PlacedOrder(
