@@ -235,6 +235,9 @@ public final class PatroniRun {
     private @Nullable Node heir;
     private boolean settled;
 
+    /** Those that streamed from the heir when it was last seen to lead. */
+    private List<Node> following = List.of();
+
     Course(ClusterObservations before, boolean planned, OpenIncident open, long token) {
       Cluster cluster = before.cluster();
       this.old = cluster.primary();
@@ -329,9 +332,10 @@ public final class PatroniRun {
                   Collectors.partitioningBy(
                       node -> streams(node, timeline),
                       Collectors.mapping(NodeObservations::node, Collectors.toList())));
+      following = streaming.getOrDefault(true, List.of());
       List<Node> missing = streaming.getOrDefault(false, List.of());
       if (missing.isEmpty()) {
-        report.streamingAgain(streaming.getOrDefault(true, List.of()), missing);
+        report.streamingAgain(following, missing);
       }
       return missing;
     }
@@ -355,10 +359,10 @@ public final class PatroniRun {
               .findFirst();
       if (next != null) {
         report.streamingAgain(
-            List.of(),
+            following,
             nodes.stream()
                 .map(NodeObservations::node)
-                .filter(node -> !node.id().equals(next.id()))
+                .filter(node -> !node.id().equals(next.id()) && !following.contains(node))
                 .toList());
         state.completed();
       } else if (before.isPresent()) {

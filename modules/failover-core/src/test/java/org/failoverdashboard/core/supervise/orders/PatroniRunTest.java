@@ -367,6 +367,21 @@ class PatroniRunTest implements Patroni {
     assertThat(room.records.open).isEmpty();
   }
 
+  @Test
+  void whoStreamsIsNotMissingWithOneThatDoesNot() throws InterruptedException {
+    onOrder =
+        () -> {
+          betaLeads();
+          room.seen.receivesNothing("alpha", 1000);
+        };
+
+    order(PlacedOrder.Kind.SWITCHOVER);
+
+    assertThat(told("incident.streaming_again"))
+        .containsEntry("nodes", List.of("gamma"))
+        .containsEntry("missing", List.of("alpha"));
+  }
+
   /** The incident could not be recorded at first, and somebody has to end it. */
   @Test
   void whereNobodyTakesWritesInTheEndTheIncidentStaysOpen() throws InterruptedException {
