@@ -129,8 +129,8 @@ public final class Corrections {
   /** One that could not be fenced still takes writes: the rules say so, and nobody else is let. */
   private boolean writesNowhere(Cluster cluster) {
     return means.watches().cluster(cluster.id()).stream()
-        .flatMap(seen -> seen.observations().nodes().stream())
-        .noneMatch(NodeObservations::takesWrites);
+        .map(seen -> seen.observations().nodes())
+        .anyMatch(nodes -> nodes.stream().noneMatch(NodeObservations::takesWrites));
   }
 
   private boolean adopt(Snapshot snapshot, Decision decision, Actor by, long token) {
@@ -257,8 +257,9 @@ public final class Corrections {
     long now = means.time().nanoTime();
     means.watches().look(cluster.id(), cluster.nodes(), TESTIMONY);
     return means.watches().cluster(cluster.id()).stream()
-        .flatMap(seen -> seen.observations().others().stream())
-        .allMatch(standby -> standby.answeredSince(now) && standby.streamedSince(now));
+        .map(seen -> seen.observations().others())
+        .anyMatch(standbys ->
+            standbys.stream().allMatch(it -> it.answeredSince(now) && it.streamedSince(now)));
   }
 
   /**

@@ -43,6 +43,16 @@ class CorrectionsOrderedTest {
   }
 
   @Test
+  void inAClusterThatIsNoLongerWatchedItGetsNone() throws InterruptedException {
+    fencedBesideBeta();
+    room.onLook = () -> room.blind = true;
+
+    order(PlacedOrder.Kind.ADOPT, "alpha");
+
+    assertThat(room.servers.log).containsExactly("fence beta");
+  }
+
+  @Test
   void besideOneThatCouldNotBeFencedItGetsNone() throws InterruptedException {
     fencedBesideBeta();
     room.servers.failing.add("fence beta");

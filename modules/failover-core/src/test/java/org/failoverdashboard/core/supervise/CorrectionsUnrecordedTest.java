@@ -132,12 +132,24 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
+  void aClusterThatIsNoLongerWatchedProvesNothing() throws InterruptedException {
+    watchFor(59);
+    room.onLook = () -> room.blind = true;
+
+    considerAfter(SECOND);
+
+    assertThat(room.blind).as("it was about to").isTrue();
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  @Test
   void aPrimaryThatDoesNotTakeThemBackIsTriedASecondLaterEachTime() throws InterruptedException {
     watchFor(59);
+    room.passes(SECOND);
     for (int times = 0; times < 2; times++) {
       room.servers.log.clear();
       room.servers.failing.add("release alpha");
-      considerAfter(SECOND);
+      supervisor.consider();
       room.servers.failing.clear();
       assertReleasedAfter(SECOND);
     }
