@@ -74,6 +74,9 @@ class ClusterSupervisorTest {
 
     assertThat(room.records.log).doesNotContain("claim");
     assertThat(room.toldTypes()).contains("fleet.storm_brake_engaged", "incident.blocked");
+    assertThat(IntStream.range(0, Precedence.AT_ONCE))
+        .as("it keeps no place from others")
+        .allMatch(n -> situation.forOthers(PrecedenceTest.cluster(n, "a" + n)).isZero());
   }
 
   @Test

@@ -1,0 +1,50 @@
+package org.failoverdashboard.core.supervise;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.junit.jupiter.api.Test;
+
+class NodeKnowledgeTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final NodeKnowledge knowledge = new NodeKnowledge(room, room.seen.cluster().id());
+  private final Node beta = room.seen.node("beta");
+
+  @Test
+  void whoRefusesIsGoneAndWhoIsSilentIsNot() {
+    assertThat(knowledge.gone(beta)).isFalse();
+
+    room.seen.fails("beta", FailureKind.TIMED_OUT);
+    assertThat(knowledge.gone(beta)).isFalse();
+
+    room.seen.refuses("beta");
+    assertThat(knowledge.gone(beta)).isTrue();
+  }
+
+  @Test
+  void theTimelineOfAStandbyIsKnownAfterItIsGone() {
+    room.seen.streams("beta", 1200, 3, "alpha").refuses("beta");
+
+    assertThat(knowledge.timeline(beta)).isEqualTo(3);
+  }
+
+  @Test
+  void aStandbyMustHoldWhatItsPrimaryHeardOfIt() {
+    room.seen.sends("alpha", 1, "beta", "quorum");
+
+    assertThat(knowledge.heldBefore(beta)).isEqualTo(new Lsn(1000));
+  }
+
+  @Test
+  void ofAClusterThatIsNotWatchedNothingIsKnown() {
+    room.seen.refuses("beta");
+    room.blind = true;
+
+    assertThat(knowledge.gone(beta)).isFalse();
+    assertThat(knowledge.timeline(beta)).isZero();
+    assertThat(knowledge.heldBefore(beta)).isEqualTo(Lsn.ZERO);
+  }
+}

@@ -1,0 +1,37 @@
+package org.failoverdashboard.core.supervise.fleet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.supervise.FakeRoom;
+import org.junit.jupiter.api.Test;
+
+class LeaseBeliefTest {
+  private final FakeRoom room = new FakeRoom(TestCluster.healthy());
+  private final LeaseBelief belief = new LeaseBelief(room) {};
+
+  @Test
+  void itEndsTwoSecondsBeforeTheLeaseCountedFromTheQuestion() {
+    long asked = room.nanos;
+    room.passes(Duration.ofSeconds(1));
+    belief.renewed(asked, 7);
+
+    room.passes(LeaseBelief.TTL.minusSeconds(3).minusNanos(1));
+    assertThat(belief.leading()).isTrue();
+    assertThat(belief.token()).isEqualTo(7);
+
+    room.passes(Duration.ofNanos(1));
+    assertThat(belief.leading()).isFalse();
+  }
+
+  @Test
+  void itEndsAtOnceWhenAnotherHoldsTheLease() {
+    belief.renewed(room.nanos, 7);
+
+    belief.renewed(room.nanos, 0);
+
+    assertThat(belief.leading()).isFalse();
+    assertThat(belief.token()).isZero();
+  }
+}
