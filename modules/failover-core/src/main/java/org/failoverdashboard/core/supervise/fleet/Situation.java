@@ -43,7 +43,8 @@ public final class Situation {
   /**
    * While a region is lost, many clusters are decided on many times a second, and a look at the
    * fleet diagnoses all of them. So one look serves for a millisecond for every so many clusters,
-   * and looking takes the same share of a core in every fleet. No failover begins on a shared look.
+   * and looking takes about the same share of a core in every fleet. No failover begins on a shared
+   * look.
    */
   private static final int CLUSTERS_A_MILLISECOND = 20;
 
@@ -52,11 +53,20 @@ public final class Situation {
   /**
    * One look at the whole fleet, which the brake has taken in.
    *
+   * @param storm what the brake made of it: another thread may tell it of an older look next
    * @param suspected how many primaries are
    * @param lostTogether of the pairs of regions that were asked about
    */
   private record Look(
-      FleetView fleet, long suspected, Map<List<String>, Boolean> lostTogether, long untilNanos) {
+      FleetView fleet,
+      @Nullable Storm storm,
+      long suspected,
+      Map<List<String>, Boolean> lostTogether,
+      long untilNanos) {
+    Look in(@Nullable Storm now) {
+      return new Look(fleet, now, suspected, lostTogether, untilNanos);
+    }
+
     boolean areLostTogether(String region, @Nullable String other) {
       return other != null
           && lostTogether.computeIfAbsent(
@@ -314,9 +324,12 @@ public final class Situation {
     return sharedLook().suspected();
   }
 
+  /** With the storm as it is now: an operator may have released the brake since. */
   private Look sharedLook() {
     Look last = lastLook;
-    return last != null && time.nanoTime() - last.untilNanos() < 0 ? last : look();
+    return last != null && time.nanoTime() - last.untilNanos() < 0
+        ? last.in(brake.storm().orElse(null))
+        : look();
   }
 
   private Look look() {
@@ -324,9 +337,10 @@ public final class Situation {
     long suspected =
         all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
     FleetView fleet = brake.view(all);
-    brake.look(all);
+    Storm storm = brake.look(all);
     long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
-    Look look = new Look(fleet, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
+    Look look =
+        new Look(fleet, storm, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
     lastLook = look;
     return look;
   }
@@ -379,7 +393,7 @@ public final class Situation {
         running.contains(seen.observations().cluster().id()),
         Duration.ofNanos(time.nanoTime() - startedNanos),
         sinceLastFailover(seen.observations().cluster().id()),
-        look == null ? null : brake.storm().orElse(null),
+        look == null ? null : look.storm(),
         null,
         unfenced(seen.observations().cluster()),
         look == null ? null : electors(seen, () -> look));

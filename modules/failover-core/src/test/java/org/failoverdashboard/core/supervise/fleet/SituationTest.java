@@ -7,16 +7,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.TestFleet;
 import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.core.domain.StormBrake;
 import org.failoverdashboard.core.supervise.FakeRoom;
+import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +108,33 @@ class SituationTest {
     situation.snapshot(room.observed());
     situation.glance(room.observed());
     assertThat(room.fleetLooks).as("orders and running failovers look anew").isEqualTo(4);
+  }
+
+  @Test
+  void whoSeesAStormGoesByItThoughTheBrakeIsOffAMomentLater() {
+    StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
+    EventEmitter releasing = new EventEmitter(_ -> brake.release(), () -> new UUID(1, 1), room);
+    FleetBrake shared =
+        new FleetBrake(brake, List::of, room.records, releasing, Actor.observer("here"), room);
+    Situation racing = new Situation(room, room, room.records, room.records, shared, room);
+    room.seen = TestCluster.dead();
+    fleet(Kind.PRIMARY_DEAD, 3, 6);
+
+    assertThat(racing.glance(room.observed()).circumstances().storm()).isNotNull();
+    assertThat(brake.on()).isFalse();
+  }
+
+  @Test
+  void aSharedLookDoesNotKeepAReleasedBrakeOn() {
+    FleetBrake brake = room.brake();
+    Situation large = new Situation(room, room, room.records, room.records, brake, room);
+    room.seen = TestCluster.dead();
+    fleet(Kind.PRIMARY_DEAD, 60, 60);
+    assertThat(large.routine(room.observed()).circumstances().storm()).isNotNull();
+
+    brake.takeOff();
+
+    assertThat(large.routine(room.observed()).circumstances().storm()).isNull();
   }
 
   @Test
