@@ -21,7 +21,7 @@ final class OverTimeIT extends OneReader {
 
   @Test
   void aStretchIsChosenZoomedAndSentToSomebodyElse() {
-    system.anIncident();
+    system.anIncidentOfOrders();
     reader.signIn("/clusters/orders").awaitLive();
     assertThat(reader.find("#charts")).isVisible();
     press("Hour");

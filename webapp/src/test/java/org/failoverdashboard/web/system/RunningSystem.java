@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabNode;
@@ -103,8 +104,17 @@ public final class RunningSystem {
 
   /** The id of any incident that has ended; where there was none so far, one is made. */
   public String anIncident() {
+    return anIncident(_ -> true);
+  }
+
+  /** Likewise of the cluster {@code orders}: other tests may have left only those of others. */
+  public String anIncidentOfOrders() {
+    return anIncident(each -> each.path("cluster").asText().equals("orders"));
+  }
+
+  private String anIncident(Predicate<JsonNode> wanted) {
     ProgramClient client = program.client();
-    if (client.get(INCIDENTS).path("items").isEmpty()) {
+    if (client.get(INCIDENTS).path("items").valueStream().noneMatch(wanted)) {
       String why = "{\"reason\": \"to have an incident\"}";
       client.send("POST", "/api/v1/clusters/orders/switchover", why);
     }
@@ -115,6 +125,7 @@ public final class RunningSystem {
                 .get(INCIDENTS)
                 .path("items")
                 .valueStream()
+                .filter(wanted)
                 .filter(each -> !each.path("ended_at").isNull())
                 .map(each -> each.path("id").asText())
                 .findFirst());
