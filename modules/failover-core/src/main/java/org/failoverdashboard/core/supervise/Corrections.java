@@ -295,8 +295,8 @@ public final class Corrections {
       await(seen.cluster(), primary, ANYBODY, "");
       means.records().answer(ordered, decision, token);
     } catch (ServerException | LedgerException notNow) {
-      // It stays recorded as waiting, and to do the same again does no harm.
-      hesitation.begin();
+      // It stays recorded as waiting, and comes again when orders are read. No hesitation: the
+      // primary may have just died, and its failover would wait for that.
     }
   }
 

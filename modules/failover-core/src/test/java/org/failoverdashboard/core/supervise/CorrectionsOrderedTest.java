@@ -102,6 +102,18 @@ class CorrectionsOrderedTest {
   }
 
   @Test
+  void aPrimaryThatDiesMeanwhileIsReplacedAtOnce() throws InterruptedException {
+    room.diagnosed = Kind.COMMITS_STALLED;
+    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
+    room.diagnosed = null;
+    room.seen = TestCluster.dead();
+
+    supervisor.consider();
+
+    assertThat(room.records.log).startsWith("claim");
+  }
+
+  @Test
   void whereNoCommitWaitsNoneIsLetGoOnAlone() throws InterruptedException {
     order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
 
