@@ -91,9 +91,14 @@ public final class OpenIncident {
     outageSinceNanos = OptionalLong.of(emitter.nanoTime());
   }
 
-  /** An outage that was seen to begin a moment ago; told again it stays as it was. */
+  /**
+   * An outage that was seen to begin a moment ago; told again it stays as it was.
+   *
+   * @param nanos empty for now, unless the incident was taken over: then it may have begun long ago
+   */
   public void outageBegan(OptionalLong nanos) {
-    if (!told.contains(IncidentPhase.QUIESCED)) {
+    boolean known = nanos.isPresent() || sinceNanos.isPresent();
+    if (known && !told.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }

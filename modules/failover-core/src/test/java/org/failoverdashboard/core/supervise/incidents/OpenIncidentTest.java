@@ -39,6 +39,19 @@ class OpenIncidentTest {
   }
 
   @Test
+  void whoTookItOverTellsAnOutageOnlyFromWhenItSawThePrimaryLost() {
+    OpenIncident taken =
+        new OpenIncident(ID, "orders", "alpha", "", OptionalLong.empty(), HERE, room.emitter());
+
+    taken.outageBegan(OptionalLong.empty());
+    assertThat(taken.withOutage("rto_ms", Map.of())).isEmpty();
+
+    taken.outageBegan(OptionalLong.of(room.nanos));
+    room.passes(Duration.ofSeconds(3));
+    assertThat(taken.withOutage("rto_ms", Map.of())).containsEntry("rto_ms", 3_000.0);
+  }
+
+  @Test
   void itIsForTheLeaderToEndUnlessItCouldNotBeRecorded() {
     assertThat(open.endsHere()).isFalse();
 

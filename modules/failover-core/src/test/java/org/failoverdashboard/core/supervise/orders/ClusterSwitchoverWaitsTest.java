@@ -33,6 +33,14 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
         .containsEntry("outage_ms", 0.0);
   }
 
+  /** Nobody may have written for an hour. History goes by the times of the events then. */
+  @Test
+  void whoTakesOverOnTheWayBackTellsNoOutageOfItsOwn() throws InterruptedException {
+    carryOut(ClusterSwitchover.Step.BACK);
+
+    assertThat(payloadOf("incident.restored")).doesNotContainKey("outage_ms");
+  }
+
   /** The standby cluster took 20 s to stream from alpha, in which clients still wrote. */
   @Test
   void theOutageLastsFromTheDemotionUntilTheOtherClusterTakesWrites() throws InterruptedException {
