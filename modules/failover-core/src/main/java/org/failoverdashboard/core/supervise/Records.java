@@ -80,6 +80,9 @@ public interface Records extends Ledger {
    */
   List<Claim> running(long token) throws LedgerException;
 
+  /** The clusters of which a failover has begun and not ended; anybody may ask. */
+  Set<ClusterId> failingOver() throws LedgerException;
+
   /** Whom each failover that has not ended is about to promote; none before that is intended. */
   Map<ClusterId, NodeId> promoting() throws LedgerException;
 

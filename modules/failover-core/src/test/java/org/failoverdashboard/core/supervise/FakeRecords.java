@@ -1,5 +1,7 @@
 package org.failoverdashboard.core.supervise;
 
+import static java.util.stream.Collectors.toSet;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,6 +64,7 @@ public final class FakeRecords implements Records, Electors, Leadership {
   public long leads = 1;
   public long own = 1;
   public Runnable afterRecord = () -> {};
+  public Runnable afterReading = () -> {};
 
   /** The cluster is another than was decided on. */
   public boolean changed;
@@ -140,7 +143,15 @@ public final class FakeRecords implements Records, Electors, Leadership {
 
   @Override
   public List<Claim> running(long token) {
-    return running;
+    List<Claim> read = List.copyOf(running);
+    afterReading.run();
+    return read;
+  }
+
+  @Override
+  public Set<ClusterId> failingOver() throws LedgerException {
+    asked("failing over");
+    return running.stream().map(claim -> claim.electorate().cluster().id()).collect(toSet());
   }
 
   @Override

@@ -173,6 +173,11 @@ final class SqlRecords implements Records, Electors {
   }
 
   @Override
+  public Set<ClusterId> failingOver() throws LedgerException {
+    return read(sql::failingOver);
+  }
+
+  @Override
   public Map<ClusterId, NodeId> promoting() throws LedgerException {
     return read(sql::promoting);
   }

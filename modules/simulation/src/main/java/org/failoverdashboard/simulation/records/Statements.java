@@ -246,6 +246,13 @@ public final class Statements {
     return promoting;
   }
 
+  public Set<ClusterId> failingOver(Tables tables) {
+    return tables.failovers().stream()
+        .filter(FailoverRow::running)
+        .map(row -> row.electorate.cluster().id())
+        .collect(Collectors.toSet());
+  }
+
   /** Those that have begun and not ended, to be carried on under that token. */
   public List<Claim> running(Tables tables, long token) {
     return tables.failovers().stream()

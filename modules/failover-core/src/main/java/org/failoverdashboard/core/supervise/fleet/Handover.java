@@ -1,7 +1,9 @@
 package org.failoverdashboard.core.supervise.fleet;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
@@ -40,20 +42,32 @@ public final class Handover {
     records.sinceLast().forEach(situation::lastFailoverEnded);
     situation.listen();
     long token = leadership.token();
+    // Before the records are read: one that is claimed while they are is missing from them.
+    Set<ClusterId> begun = situation.failoversBegun();
     if (!leadership.leading()) {
       situation.promoting(records.promoting());
+      if (!begun.isEmpty()) {
+        forgetEnded(begun, records.failingOver());
+      }
       return;
     }
     situation.promoting(Map.of());
     List<Claim> running = records.running(token);
-    situation.failoversRunning(
-        running.stream().map(claim -> claim.electorate().cluster().id()).toList());
+    forgetEnded(begun, running.stream().map(claim -> claim.electorate().cluster().id()).toList());
     for (Claim claim : running) {
       supervised.carryOn(claim.electorate().cluster().id(), claim);
     }
     for (ToldIncident incident : records.open()) {
       supervised.inherit(incident.cluster(), incident);
     }
+  }
+
+  /**
+   * What this observer began may have been ended by the one that led next, or by a record of its
+   * own whose answer got lost.
+   */
+  private void forgetEnded(Set<ClusterId> begun, Collection<ClusterId> running) {
+    begun.stream().filter(cluster -> !running.contains(cluster)).forEach(situation::failoverEnded);
   }
 
   /**

@@ -3,7 +3,6 @@ package org.failoverdashboard.core.supervise.fleet;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,12 +16,11 @@ import org.failoverdashboard.core.api.Circumstances;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.api.Vote;
-import org.failoverdashboard.core.domain.FleetView;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.supervise.PromotedNode;
+import org.failoverdashboard.core.supervise.fleet.FleetLooks.Look;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
-import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.ControlDatabase;
@@ -40,45 +38,14 @@ public final class Situation {
 
   private static final int MOST_DOUBLINGS = 3;
 
-  /**
-   * While a region is lost, many clusters are decided on many times a second, and a look at the
-   * fleet diagnoses all of them. So one look serves for a millisecond for every so many clusters,
-   * and looking takes about the same share of a core in every fleet. No failover begins on a shared
-   * look.
-   */
-  private static final int CLUSTERS_A_MILLISECOND = 20;
-
   private record NotFenced(String why, int failures, long untilNanos) {}
-
-  /**
-   * One look at the whole fleet, which the brake has taken in.
-   *
-   * @param storm what the brake made of it: another thread may tell it of an older look next
-   * @param suspected how many primaries are
-   * @param lostTogether of the pairs of regions that were asked about
-   */
-  private record Look(
-      FleetView fleet,
-      @Nullable Storm storm,
-      long suspected,
-      Map<List<String>, Boolean> lostTogether,
-      long untilNanos) {
-    Look in(@Nullable Storm now) {
-      return new Look(fleet, now, suspected, lostTogether, untilNanos);
-    }
-
-    boolean areLostTogether(String region, @Nullable String other) {
-      return other != null
-          && lostTogether.computeIfAbsent(
-              List.of(region, other), _ -> fleet.areLostTogether(region, other));
-    }
-  }
 
   private final ClusterWatches watches;
   private final ControlDatabase database;
   private final Leadership leadership;
   private final Ballots ballots;
   private final FleetBrake brake;
+  private final FleetLooks looks;
   private final Time time;
   private final long startedNanos;
   private final Map<ClusterId, Long> lastFailoverNanos = new ConcurrentHashMap<>();
@@ -92,7 +59,6 @@ public final class Situation {
 
   private volatile Set<String> closed = Set.of();
   private volatile List<KnownObserver> watchers = List.of();
-  private volatile @Nullable Look lastLook;
 
   public Situation(
       ClusterWatches watches,
@@ -106,6 +72,7 @@ public final class Situation {
     this.leadership = leadership;
     this.ballots = new Ballots(electors, watches.observer(), database, time);
     this.brake = brake;
+    this.looks = new FleetLooks(watches, brake, time);
     this.time = time;
     this.startedNanos = time.nanoTime();
   }
@@ -160,12 +127,14 @@ public final class Situation {
     return leadership.leading() && running.contains(cluster);
   }
 
-  /**
-   * No other failover is recorded as running: what this observer began may have been ended by
-   * another, or by a record of its own whose answer got lost.
-   */
-  void failoversRunning(Collection<ClusterId> recorded) {
-    running.retainAll(recorded);
+  /** The clusters of which this observer began a failover, and knows of no end. */
+  Set<ClusterId> failoversBegun() {
+    return Set.copyOf(running);
+  }
+
+  /** The records have it as running no more. */
+  void failoverEnded(ClusterId cluster) {
+    running.remove(cluster);
   }
 
   /** It was given up; no cool-down follows. */
@@ -271,7 +240,7 @@ public final class Situation {
   /** How many have to agree that the primary of this cluster is unusable. */
   public int observersRequired(ClusterObserved seen) {
     int wanted = seen.observations().cluster().policy().observersRequired();
-    Integer electors = electors(seen, this::look);
+    Integer electors = electors(seen, looks::fresh);
     return electors == null ? wanted : Math.min(wanted, electors);
   }
 
@@ -303,46 +272,26 @@ public final class Situation {
   }
 
   public Snapshot snapshot(ClusterObserved seen) {
-    return snapshot(seen, votes(seen), this::look);
+    return snapshot(seen, votes(seen), looks::fresh);
   }
 
   /** With the fleet as of a shared look: ask {@link #stillHolds} before a failover begins. */
   public Snapshot routine(ClusterObserved seen) {
-    return snapshot(seen, votes(seen), this::sharedLook);
+    return snapshot(seen, votes(seen), looks::shared);
   }
 
   /** Whether the fleet, looked at now, means to that cluster what it did in the snapshot. */
   public boolean stillHolds(Snapshot routine) {
     Circumstances then = routine.circumstances();
     Circumstances now =
-        circumstances(new ClusterObserved(routine.observations(), routine.diagnosis()), this::look);
+        circumstances(
+            new ClusterObserved(routine.observations(), routine.diagnosis()), looks::fresh);
     return now.storm() == null && Objects.equals(now.electors(), then.electors());
   }
 
   /** How many primaries of the fleet are suspected, as of a shared look. */
   public long suspected() {
-    return sharedLook().suspected();
-  }
-
-  /** With the storm as it is now: an operator may have released the brake since. */
-  private Look sharedLook() {
-    Look last = lastLook;
-    return last != null && time.nanoTime() - last.untilNanos() < 0
-        ? last.in(brake.storm().orElse(null))
-        : look();
-  }
-
-  private Look look() {
-    List<ClusterObserved> all = watches.all();
-    long suspected =
-        all.stream().filter(seen -> seen.diagnosis().kind() == Kind.PRIMARY_SUSPECTED).count();
-    FleetView fleet = brake.view(all);
-    Storm storm = brake.look(all);
-    long serves = Duration.ofMillis(all.size() / CLUSTERS_A_MILLISECOND).toNanos();
-    Look look =
-        new Look(fleet, storm, suspected, new ConcurrentHashMap<>(), time.nanoTime() + serves);
-    lastLook = look;
-    return look;
+    return looks.shared().suspected();
   }
 
   /**
@@ -361,11 +310,11 @@ public final class Situation {
 
   /** Without asking the other observers: answered from memory. */
   public Snapshot glance(ClusterObserved seen) {
-    return snapshot(seen, own(seen), this::look);
+    return snapshot(seen, own(seen), looks::fresh);
   }
 
-  private Snapshot snapshot(ClusterObserved seen, List<Vote> votes, Supplier<Look> looks) {
-    Circumstances circumstances = circumstances(seen, looks);
+  private Snapshot snapshot(ClusterObserved seen, List<Vote> votes, Supplier<Look> fleet) {
+    Circumstances circumstances = circumstances(seen, fleet);
     return new Snapshot(
             seen.observations(), seen.diagnosis(), votes, circumstances, time.nanoTime())
         .closing(closed);
@@ -385,8 +334,8 @@ public final class Situation {
   }
 
   /** The fleet is looked over only while something is wrong. */
-  private Circumstances circumstances(ClusterObserved seen, Supplier<Look> looks) {
-    Look look = seen.diagnosis().kind().lost() || brake.on() ? looks.get() : null;
+  private Circumstances circumstances(ClusterObserved seen, Supplier<Look> fleet) {
+    Look look = seen.diagnosis().kind().lost() || brake.on() ? fleet.get() : null;
     return new Circumstances(
         leadership.leading(),
         database.status().state() == ControlDatabase.State.READY,

@@ -1,6 +1,7 @@
 package org.failoverdashboard.core.supervise.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HandoverTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
@@ -73,8 +76,10 @@ class HandoverTest {
   }
 
   /** It had been begun here, and is recorded as running no more. */
-  @Test
-  void whatOthersHaveEndedRunsNoMore() throws LedgerException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whatOthersHaveEndedRunsNoMore(boolean leading) throws LedgerException {
+    room.records.own = leading ? 1 : 2;
     situation.failoverBegan(cluster);
     room.records.running.add(room.claim());
     read();
@@ -83,6 +88,24 @@ class HandoverTest {
     room.records.running.clear();
     read();
     assertThat(circumstances().failoverRunning()).isFalse();
+  }
+
+  /** A command could begin to work on one of its standbys otherwise. */
+  @Test
+  void whatIsClaimedWhileTheRecordsAreReadGoesOnRunning() throws LedgerException {
+    room.records.afterReading = () -> situation.failoverBegan(cluster);
+
+    read();
+
+    assertThat(circumstances().failoverRunning()).isTrue();
+  }
+
+  @Test
+  void whoBeganNothingDoesNotAskWhatRuns() {
+    room.records.own = 2;
+    room.records.down.add("failing over");
+
+    assertThatNoException().isThrownBy(this::read);
   }
 
   /** Whoever else promotes a node needs to hear whether it is dead to this observer, too. */

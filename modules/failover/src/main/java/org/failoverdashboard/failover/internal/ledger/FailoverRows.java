@@ -27,6 +27,9 @@ final class FailoverRows {
       """
           .formatted(ElectorateRow.COLUMNS);
 
+  private static final String FAILING_OVER =
+      "select cluster_id from failover where state = 'RUNNING'";
+
   /** One that would end later is from before the database's clock was set back. */
   private static final String SINCE_LAST =
       """
@@ -153,6 +156,11 @@ final class FailoverRows {
             ElectorateRow.read(row, cluster.get()),
             token,
             target == null ? null : new NodeId(target)));
+  }
+
+  Set<ClusterId> failingOver() throws LedgerException {
+    return Set.copyOf(
+        statements.read(FAILING_OVER, row -> new ClusterId(row.getObject(1, UUID.class))));
   }
 
   Map<ClusterId, NodeId> promoting() throws LedgerException {

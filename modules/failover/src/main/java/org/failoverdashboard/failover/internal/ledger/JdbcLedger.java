@@ -412,6 +412,11 @@ public final class JdbcLedger implements Records {
   }
 
   @Override
+  public Set<ClusterId> failingOver() throws LedgerException {
+    return rows.failingOver();
+  }
+
+  @Override
   public Map<ClusterId, NodeId> promoting() throws LedgerException {
     return rows.promoting();
   }

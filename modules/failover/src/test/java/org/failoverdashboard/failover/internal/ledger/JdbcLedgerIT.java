@@ -360,6 +360,17 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
+  void whichClustersFailOverIsKnownToEveryObserver() throws LedgerException {
+    Claim claim = claim(first);
+    assertThat(ledger(second).failingOver()).containsExactly(new ClusterId(CLUSTER));
+
+    ledger(first).publish(claim, heir, true);
+    ledger(first).completed(claim);
+
+    assertThat(ledger(second).failingOver()).isEmpty();
+  }
+
+  @Test
   void whomARunningFailoverPromotesIsKnownToEveryObserver() throws LedgerException {
     Claim claim = claim(first);
     assertThat(ledger(second).promoting()).isEmpty();
