@@ -75,6 +75,7 @@
     <!-- A test that hangs fails after so long, and tells where; all tests of a module are ended after so many seconds. -->
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>3000</tests.limit.seconds>
+    <tests.again>1</tests.again>
     <!-- Whether modules leave their integration tests to modules/module-tests. -->
     <its.apart>false</its.apart>
 
@@ -425,7 +426,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- Real servers on a loaded machine: the summary names whatever passed only when run again. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
             <argLine>--enable-native-access=ALL-UNNAMED</argLine>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
             <properties>

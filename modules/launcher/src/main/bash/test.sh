@@ -76,8 +76,8 @@ bench_pages() {
   need "The measuring of the pages" chromium chromium-browser google-chrome
   mkdir -p "$REPO/.failover/logs"
   progress "Measuring the pages" "$log" maven -pl webapp -am -DexcludedGroups= "-Dpages.minutes=$minutes" \
-    "-Dtest.limit=12 h" -Dtests.limit.seconds=0 -Dtest=none -Dit.test=PagesBenchIT -Dsurefire.failIfNoSpecifiedTests=false \
-    -Dfailsafe.failIfNoSpecifiedTests=false verify || status=$?
+    "-Dtest.limit=12 h" -Dtests.limit.seconds=0 -Dtests.again=0 -Dtest=none -Dit.test=PagesBenchIT \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false verify || status=$?
   [ ! -e "$REPO/target/bench/pages.json" ] || cat "$REPO/target/bench/pages.json"
   [ "$status" = 0 ] || die "" "A bound was missed, or the build failed; everything is in $log"
 }
