@@ -274,7 +274,11 @@ public final class Corrections {
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     Node primary = seen.primary().orElseThrow().node();
-    String before = awaited(seen).orElse("");
+    String before =
+        seen.primary()
+            .flatMap(NodeObservations::current)
+            .map(ServerState::synchronousStandbyNames)
+            .orElse("");
     if (!ordered.id().equals(toldAlone)) {
       toldAlone = ordered.id();
       means
@@ -300,30 +304,25 @@ public final class Corrections {
     }
   }
 
-  /** Changes for whom commits wait, and returns once that was seen. */
+  /**
+   * Changes for whom commits wait, and returns once that was seen. A primary that answers no more
+   * is not waited for: this thread is the one that would replace it.
+   */
   private void await(Cluster cluster, Node primary, String before, String names)
       throws ServerException, InterruptedException {
     means.servers().await(primary, before, names);
     long begun = means.time().nanoTime();
-    while (!seenToAwait(cluster.id(), names)) {
-      if (means.time().nanoTime() - begun >= TAKEN_UP.toNanos()) {
+    while (true) {
+      String seen = published(cluster.id()).map(ServerState::synchronousStandbyNames).orElse(null);
+      if (names.equals(seen)) {
+        return;
+      }
+      if (seen == null || means.time().nanoTime() - begun >= TAKEN_UP.toNanos()) {
         throw new ServerException(false, primary.name() + " does not take up its new settings");
       }
       means.watches().look(cluster.id(), List.of(primary), TESTIMONY);
       means.time().sleep(BETWEEN_LOOKS);
     }
-  }
-
-  private boolean seenToAwait(ClusterId cluster, String names) {
-    return means.watches().cluster(cluster).stream()
-        .flatMap(seen -> awaited(seen.observations()).stream())
-        .anyMatch(names::equals);
-  }
-
-  private static Optional<String> awaited(ClusterObservations seen) {
-    return seen.primary()
-        .flatMap(NodeObservations::current)
-        .map(ServerState::synchronousStandbyNames);
   }
 
   /** Whether it is quiesced for a switchover that this installation has undone. */

@@ -104,10 +104,13 @@ class CorrectionsOrderedTest {
   @Test
   void aPrimaryThatDiesMeanwhileIsReplacedAtOnce() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
-    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
-    room.diagnosed = null;
-    room.seen = TestCluster.dead();
+    room.onLook = () -> room.seen = TestCluster.dead();
+    long ordered = room.nanos;
 
+    order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
+    assertThat(Duration.ofNanos(room.nanos - ordered)).as("one look").hasMillis(10);
+
+    room.diagnosed = null;
     supervisor.consider();
 
     assertThat(room.records.log).startsWith("claim");
