@@ -92,13 +92,11 @@ public final class OpenIncident {
   }
 
   /**
-   * An outage that was seen to begin a moment ago; told again it stays as it was.
-   *
-   * @param nanos empty for now, unless the incident was taken over: then it may have begun long ago
+   * An outage that was seen to begin a moment ago; told again it stays as it was. Whoever took the
+   * incident over cannot know: it may have begun before that observer looked for the first time.
    */
   public void outageBegan(OptionalLong nanos) {
-    boolean known = nanos.isPresent() || sinceNanos.isPresent();
-    if (known && !told.contains(IncidentPhase.QUIESCED)) {
+    if (sinceNanos.isPresent() && !told.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }

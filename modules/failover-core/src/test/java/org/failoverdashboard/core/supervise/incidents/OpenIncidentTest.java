@@ -39,16 +39,13 @@ class OpenIncidentTest {
   }
 
   @Test
-  void whoTookItOverTellsAnOutageOnlyFromWhenItSawThePrimaryLost() {
+  void whoTookItOverTellsNoOutage() {
     OpenIncident taken =
         new OpenIncident(ID, "orders", "alpha", "", OptionalLong.empty(), HERE, room.emitter());
 
-    taken.outageBegan(OptionalLong.empty());
-    assertThat(taken.withOutage("rto_ms", Map.of())).isEmpty();
-
     taken.outageBegan(OptionalLong.of(room.nanos));
-    room.passes(Duration.ofSeconds(3));
-    assertThat(taken.withOutage("rto_ms", Map.of())).containsEntry("rto_ms", 3_000.0);
+
+    assertThat(taken.withOutage("rto_ms", Map.of())).isEmpty();
   }
 
   @Test
