@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -60,7 +61,12 @@ public class LiveHub {
   @Inject private Time time;
   @Inject private PushMetrics metrics;
 
-  void changed(@Observes ClusterViewChanged changed) {
+  /**
+   * Before the other listeners (CDI 4.1, "Observer ordering"), since the moment taken here is what
+   * browsers are told as {@code at}: through Redis another instance may know of it milliseconds
+   * later.
+   */
+  void changed(@Observes @Priority(0) ClusterViewChanged changed) {
     changes.add(new Change.ViewChanged(simulations.shown(changed.view()), time.nanoTime()));
   }
 
