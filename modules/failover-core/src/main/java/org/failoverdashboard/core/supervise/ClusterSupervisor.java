@@ -32,17 +32,20 @@ import org.failoverdashboard.core.supervise.orders.Orders;
 import org.failoverdashboard.core.supervise.orders.PatroniRun;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides about one cluster for one observer whenever something was observed of it, and carries the
- * decision out. It makes no thread of its own, and waits at its {@link Bell} and in its {@link
- * Means} only.
+ * decision out; about one that is well and stays so, once a second. It makes no thread of its own,
+ * and waits at its {@link Bell} and in its {@link Means} only.
  *
  * <p>Invariant: one thread calls {@link #run}, so that of one cluster only one thing is decided and
  * done at a time by this observer.
@@ -62,11 +65,11 @@ public final class ClusterSupervisor {
     AT_ONCE,
     /** When something was observed, or after a while, since guards change by time alone. */
     WHEN_WOKEN,
-    /** When something was observed; all is well, so that the while may be a long one. */
+    /** When something new was observed; all is well, so that the while may be a long one. */
     WHEN_OBSERVED
   }
 
-  /** Where all is well, this is often enough without an observation. */
+  /** Where all is well, this is often enough. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
   /** How long to wait for the witnesses' answers before asking again. */
@@ -106,6 +109,9 @@ public final class ClusterSupervisor {
   /** Until then nothing changes by time alone, by the monotonic clock. */
   private volatile long calmUntilNanos;
 
+  /** The cluster as it was when the last decision found it healthy; null in any other case. */
+  private volatile @Nullable Cluster healthy;
+
   private volatile boolean ending;
 
   /**
@@ -139,8 +145,23 @@ public final class ClusterSupervisor {
 
   // ---- what other threads tell it; each returns at once
 
-  /** Something may have changed. */
-  public void wake() {
+  /**
+   * Each probe of each node leads here. That a healthy cluster is healthy still says no more than
+   * that time passes.
+   */
+  public void observed(ClusterObserved seen) {
+    boolean asBefore =
+        seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY
+            && seen.observations().cluster().equals(healthy)
+            && seen.observations().ledElsewhere() == preflight.lately(cluster).watchedOnly();
+    if (asBefore) {
+      timePasses();
+    } else {
+      wake();
+    }
+  }
+
+  private void wake() {
     bell.ring();
   }
 
@@ -167,7 +188,7 @@ public final class ClusterSupervisor {
   /** An incident was told by an observer that led before, and has not ended. */
   public void inherit(ToldIncident incident) {
     state.offer(incident);
-    calmUntilNanos = means.time().nanoTime();
+    wake();
   }
 
   /** Something was ordered and waits to be carried out. */
@@ -224,6 +245,8 @@ public final class ClusterSupervisor {
 
   /** Makes one decision and carries it out. */
   public Next consider() throws InterruptedException {
+    // Before the observations are read: whichever comes later than they wakes it again.
+    healthy = null;
     ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
     if (seen == null) {
       return Next.WHEN_WOKEN;
@@ -263,7 +286,13 @@ public final class ClusterSupervisor {
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recovered(snapshot);
-        return state.hesitation().tooSoon() || lost ? Next.WHEN_WOKEN : Next.WHEN_OBSERVED;
+        if (state.hesitation().tooSoon() || lost) {
+          return Next.WHEN_WOKEN;
+        }
+        if (seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
+          healthy = seen.observations().cluster();
+        }
+        return Next.WHEN_OBSERVED;
       }
       case WATCH -> state.watching(snapshot, decision);
       case ASK_WITNESSES -> {

@@ -8,9 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.UUID;
 import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
@@ -69,6 +73,13 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
+  void anIncidentThatIsFoundOpenWakesIt() {
+    supervisor.inherit(new ToldIncident(new UUID(0, 1), cluster, "alpha"));
+
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
   void itDecidesOnceForEachWakingUntilItIsToldToEnd() throws InterruptedException {
     run(() -> {}, () -> {});
 
@@ -119,6 +130,66 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
+  void thatAHealthyClusterIsHealthyStillWakesItAfterASecond() throws InterruptedException {
+    run(() -> {});
+    assertThat(wakes()).isFalse();
+
+    room.passes(Duration.ofSeconds(1));
+    assertThat(wakes()).isTrue();
+  }
+
+  @Test
+  void aLostPrimaryWakesItAtOnce() throws InterruptedException {
+    run(() -> {});
+
+    room.seen.fails("alpha", FailureKind.CONNECTION_LOST);
+
+    assertThat(wakes()).isTrue();
+  }
+
+  @Test
+  void aLostStandbyWakesItAtOnce() throws InterruptedException {
+    run(() -> {});
+
+    room.seen.refuses("beta");
+
+    assertThat(wakes()).isTrue();
+  }
+
+  @Test
+  void theEndOfAShortTroubleWakesItAtOnce() throws InterruptedException {
+    run(() -> {});
+    room.diagnosed = Kind.DEGRADED;
+    supervisor.consider();
+
+    room.diagnosed = null;
+
+    assertThat(wakes()).isTrue();
+  }
+
+  @Test
+  void aChangeOfTheInventoryWakesItAtOnce() throws InterruptedException {
+    run(() -> {});
+
+    room.seen.paused();
+
+    assertThat(room.observed().diagnosis().kind()).isEqualTo(Kind.HEALTHY);
+    assertThat(wakes()).isTrue();
+  }
+
+  @Test
+  void aChangeOfWhoActsOnTheServersWakesItAtOnce() throws InterruptedException {
+    run(() -> {});
+    log.clear();
+    ClusterObserved seen = room.observed();
+
+    supervisor.observed(
+        new ClusterObserved(seen.observations().ledByOthers(true), seen.diagnosis()));
+
+    assertThat(log).containsExactly("ring");
+  }
+
+  @Test
   void anErrorIsToldAndTheFailoverBeginsASecondLater() throws InterruptedException {
     room.seen = TestCluster.dead();
     RuntimeException error = new IllegalStateException("unexpected");
@@ -134,6 +205,13 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
 
     assertThat(failures).containsExactly(error);
     assertThat(room.records.log).endsWith("completed");
+  }
+
+  /** Whether an observation of what is seen now rings the bell. */
+  private boolean wakes() {
+    log.clear();
+    supervisor.observed(room.observed());
+    return log.contains("ring");
   }
 
   private void run(Runnable... duringWaits) throws InterruptedException {

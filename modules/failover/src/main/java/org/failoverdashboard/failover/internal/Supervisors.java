@@ -105,7 +105,7 @@ final class Supervisors implements FailoverCapability {
   void wake(ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
-      supervised.supervisor().wake();
+      supervised.supervisor().observed(observed);
     }
   }
 

@@ -95,6 +95,12 @@ final class MemoryInventory implements Inventory {
         .map(stored -> passwords.of(cluster, stored));
   }
 
+  /** Without opening the password: this is asked at every probe. */
+  @Override
+  public boolean hasPatroni(ClusterId cluster) {
+    return snapshot.patroni().containsKey(cluster);
+  }
+
   @Override
   public void refresh() {
     if (!database.migrated()) {

@@ -220,7 +220,7 @@ public final class Observer {
     receiverTimeouts.observed(observed.observations());
     ClusterSupervisor one = supervised.get(observed.observations().cluster().id());
     if (one != null) {
-      one.wake();
+      one.observed(observed);
     }
   }
 

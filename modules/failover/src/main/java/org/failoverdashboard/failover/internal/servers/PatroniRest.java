@@ -90,11 +90,7 @@ public final class PatroniRest implements Patroni {
 
   @Override
   public boolean decides(ClusterId cluster) {
-    try {
-      return inventory.patroni(cluster).isPresent();
-    } catch (MissingSecretException declaredAllTheSame) {
-      return true;
-    }
+    return inventory.hasPatroni(cluster);
   }
 
   /** {@code GET /cluster}. */

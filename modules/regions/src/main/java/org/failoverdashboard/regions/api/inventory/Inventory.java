@@ -34,6 +34,15 @@ public interface Inventory {
     return Optional.empty();
   }
 
+  /** Whether a Patroni is declared for that cluster, whatever is the matter with its password. */
+  default boolean hasPatroni(ClusterId cluster) {
+    try {
+      return patroni(cluster).isPresent();
+    } catch (MissingSecretException declaredAllTheSame) {
+      return true;
+    }
+  }
+
   /** How connections to all nodes are encrypted, and whom they trust. */
   default ServerTls tls() {
     return ServerTls.WHERE_OFFERED;
