@@ -492,7 +492,7 @@ public final class FailoverAssembly {
 
   /** Something was observed of a cluster; returns at once. */
   public void observed(ClusterObserved observed) {
-    supervisors.wake(observed);
+    supervisors.observed(observed);
   }
 
   /** Clusters came, went, or changed. */

@@ -97,12 +97,12 @@ final class Supervisors implements FailoverCapability {
   @Dependent
   static class Listener {
     static void observed(@Observes ClusterObserved observed, Supervisors supervisors) {
-      supervisors.wake(observed);
+      supervisors.observed(observed);
     }
   }
 
   /** Something was observed of a cluster; returns at once. */
-  void wake(ClusterObserved observed) {
+  void observed(ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
       supervised.supervisor().observed(observed);
