@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -19,6 +20,7 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
+import org.redisson.api.RBucket;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
@@ -49,6 +51,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private final Outbox outbox = new Outbox();
   private final Thread writer;
   private final AtomicBoolean hearing = new AtomicBoolean();
+  private volatile boolean connected;
   private volatile boolean closed;
   private boolean failing;
   private @Nullable Ping lastPing;
@@ -110,6 +113,7 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
                   threads.newThread(editedElsewhere).start();
                 }
               });
+      connected = true;
     } catch (RuntimeException unreachable) {
       hearing.set(false);
       LOG.log(Level.DEBUG, "Redis does not take the subscription yet", unreachable);
@@ -177,22 +181,23 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     redis.shutdown(0, 2, TimeUnit.SECONDS);
   }
 
-  /** On a thread of its own, since the first command also connects and may take longer. */
+  /**
+   * Until one command has come through, the next also connects and may take long: then it gets a
+   * thread of its own. Not after that, since a virtual thread waits behind all probes that are due,
+   * and Redis would be blamed for it.
+   */
   private boolean ping() {
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    threads
-        .newThread(() -> {
-          try {
-            redis.getBucket("failover:ping", StringCodec.INSTANCE).isExists();
-            answer.complete(true);
-          } catch (RuntimeException unreachable) {
-            answer.complete(false);
-          }
-        })
-        .start();
     try {
-      return answer.get(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException silent) {
+      RBucket<String> any = redis.getBucket("failover:ping", StringCodec.INSTANCE);
+      Future<Boolean> answer =
+          connected
+              ? any.isExistsAsync()
+              : CompletableFuture.supplyAsync(
+                  any::isExists, asking -> threads.newThread(asking).start());
+      answer.get(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      connected = true;
+      return true;
+    } catch (TimeoutException | ExecutionException | RuntimeException silent) {
       return false;
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.embedded.RedisServer;
 import org.failoverdashboard.embedded.RedisSettings;
 import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.lab.fixture.Eventually;
+import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.Scene;
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
@@ -206,6 +209,29 @@ class RedisLiveStoreIT {
     redis.start();
     await(store::available);
     sharesAgain();
+  }
+
+  /** As in the seconds after a start, when every node is probed for the first time. */
+  @Test
+  void threadsThatGetNoTurnAreNotBlamedOnRedis() {
+    redis.start();
+    AtomicBoolean busy = new AtomicBoolean();
+    ManualTime clock = new ManualTime();
+    ThreadFactory threads = work -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : work);
+    try (RedisLiveStore asked = RedisLiveStore.at(redis.url(), watched, threads, clock)) {
+      BooleanSupplier availableLater =
+          () -> {
+            clock.pass(Duration.ofSeconds(2));
+            return asked.available();
+          };
+      await(availableLater);
+
+      busy.set(true);
+      await(availableLater);
+
+      redis.kill();
+      assertThat(availableLater.getAsBoolean()).isFalse();
+    }
   }
 
   @Test
