@@ -58,9 +58,13 @@ public final class LibertyServer implements AutoCloseable {
   /** What bind(2) says of EACCES: "the address is protected, and the user is not the superuser". */
   private static final String PROTECTED = "Permission denied";
 
+  /** Made with the first question, when Liberty is under way: it takes a third of a second. */
+  private static final class Http {
+    static final HttpClient CLIENT = HttpClient.newHttpClient();
+  }
+
   private final LibertySettings settings;
   private final Time time;
-  private final HttpClient http = HttpClient.newHttpClient();
   private @Nullable ChildProcess process;
 
   /** The one that was started: an upgrade replaces its files while it runs. */
@@ -251,7 +255,7 @@ public final class LibertyServer implements AutoCloseable {
     HttpRequest health =
         HttpRequest.newBuilder(uri().resolve("/health")).timeout(Duration.ofSeconds(5)).build();
     try {
-      return Optional.of(http.send(health, HttpResponse.BodyHandlers.ofString()));
+      return Optional.of(Http.CLIENT.send(health, HttpResponse.BodyHandlers.ofString()));
     } catch (IOException e) {
       return Optional.empty();
     } catch (InterruptedException e) {

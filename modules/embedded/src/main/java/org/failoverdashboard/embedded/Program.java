@@ -102,15 +102,19 @@ public final class Program implements AutoCloseable {
    * Returns when the application is ready, or has waited a while for a control database or Redis
    * that others run. Waits less for a database that {@link LibertyServer#refused refuses} it, which
    * is mended by people.
+   *
+   * @return whether it got ready
    */
-  public void awaitUsable() {
+  public boolean awaitUsable() {
     boolean ready = false;
     for (int round = 0; !ready && round < ROUNDS && liberty.refused().isEmpty(); round++) {
       ready = liberty.isReadyWithin(ROUND);
     }
     if (!ready && hasToGetReady(settings)) {
       awaitReady();
+      return true;
     }
+    return ready;
   }
 
   public URI uri() {

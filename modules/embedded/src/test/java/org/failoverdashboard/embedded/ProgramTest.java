@@ -255,8 +255,17 @@ final class ProgramTest {
     variables.put("SAYS", "Control database FAILED: no rights\nand something else");
 
     try (Program program = start()) {
-      program.awaitUsable();
+      assertThat(program.awaitUsable()).isFalse();
       assertThat(program.liberty().refused()).isEqualTo("no rights");
+    }
+  }
+
+  @Test
+  void whoWaitsIsToldThatItGotReady() {
+    variables.put("HEALTH", "UP");
+
+    try (Program program = start()) {
+      assertThat(program.awaitUsable()).isTrue();
     }
   }
 

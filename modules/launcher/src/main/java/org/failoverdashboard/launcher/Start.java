@@ -54,8 +54,7 @@ public final class Start {
     Ending.closes("stop-program", program::close);
     refuseWhatIsOthers(settings, environment, parsed.isOn(RotateKey.LEAVING, false));
     Console console = environment.console();
-    console.step("Starting the program", program::awaitUsable);
-    boolean ready = program.liberty().isReady();
+    boolean ready = console.make("Starting the program", program::awaitUsable);
     if (ready) {
       EarlierControl.prove(settings);
     } else if (LibertyServer.strangeAddress("http", settings.environment()).isEmpty()) {
