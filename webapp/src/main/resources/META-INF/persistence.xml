@@ -4,7 +4,7 @@
              xsi:schemaLocation="https://jakarta.ee/xml/ns/persistence https://jakarta.ee/xml/ns/persistence/persistence_3_2.xsd"
              version="3.2">
   <persistence-unit name="control" transaction-type="JTA">
-    <provider>org.hibernate.jpa.HibernatePersistenceProvider</provider>
+    <provider>org.failoverdashboard.web.start.BackgroundHibernate</provider>
     <jta-data-source>jdbc/control</jta-data-source>
     <!-- Every entity by name: none is discovered in the modules' jars. -->
     <class>org.failoverdashboard.regions.internal.RegionEntity</class>
