@@ -288,13 +288,15 @@ final class LiveFeed {
     if (!pacer.numbersWait() || !budget.allows(now)) {
       return;
     }
-    List<ClusterStatus> told =
-        pacer.numbers(budget.most(now, channels.size())).stream()
-            .map(due -> ClusterStatus.of(due.view(), null))
-            .toList();
+    List<Pacer.Due> due = pacer.numbers(budget.most(now, channels.size()));
+    budget.sent(now);
+    // Numbers are kept for nobody who comes later.
+    if (channels.isEmpty()) {
+      return;
+    }
+    List<ClusterStatus> told = due.stream().map(one -> ClusterStatus.of(one.view(), null)).toList();
     outgoing.add(numbers(told, Visible.EVERYTHING));
     partial.forEach(part -> outgoing.add(numbers(told, part)));
-    budget.sent(now);
   }
 
   private Message numbers(List<ClusterStatus> told, Visible visible) {

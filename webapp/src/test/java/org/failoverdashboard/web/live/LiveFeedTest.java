@@ -277,6 +277,22 @@ class LiveFeedTest {
   }
 
   @Test
+  void numbersThatNobodyHearsAreNotWaitedFor() {
+    change(1);
+    time.pass(Duration.ofSeconds(1));
+    feed.accept(new Change.ViewChanged(orders(1, at(2_000)), time.nanoTime()));
+    feed.flush();
+    assertThat(feed.nextFlush()).isEmpty();
+
+    FakeWire browser = join(null);
+    time.pass(Duration.ofSeconds(1));
+    feed.accept(new Change.ViewChanged(orders(1, at(3_000)), time.nanoTime()));
+    feed.flush();
+
+    assertThat(types(browser)).containsExactly("snapshot", "numbers");
+  }
+
+  @Test
   void saysWhenTheChangeBecameKnownHoweverLateItIsWritten() {
     FakeWire browser = join(null);
     feed.accept(new Change.ViewChanged(orders(1, primary()), time.nanoTime()));

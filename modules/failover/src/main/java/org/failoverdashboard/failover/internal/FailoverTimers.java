@@ -33,17 +33,18 @@ public class FailoverTimers {
   @Inject private FailoverAssembly failover;
   @Resource private TimerService timers;
 
+  /** By their names: any info but a string the container serializes for each call. */
   @PostConstruct
   void start() {
     failover.inventoryChanged();
     for (Duty duty : Duty.values()) {
-      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty, false));
+      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty.name(), false));
     }
   }
 
   @Timeout
   void due(Timer timer) {
-    failover.perform((Duty) timer.getInfo());
+    failover.perform(Duty.valueOf((String) timer.getInfo()));
   }
 
   /** Public, as an EJB's observers must be. */

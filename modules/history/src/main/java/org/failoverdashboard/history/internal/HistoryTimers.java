@@ -73,18 +73,19 @@ public class HistoryTimers {
 
   private boolean partitioned;
 
+  /** By their names: any info but a string the container serializes for each call. */
   @PostConstruct
   void start() {
     for (Duty duty : Duty.values()) {
       timers.createIntervalTimer(
-          duty.every().toMillis(), duty.every().toMillis(), new TimerConfig(duty, false));
+          duty.every().toMillis(), duty.every().toMillis(), new TimerConfig(duty.name(), false));
     }
   }
 
   /** What fails is tried again when it is due the next time. */
   @Timeout
   void due(Timer timer) {
-    Duty duty = (Duty) timer.getInfo();
+    Duty duty = Duty.valueOf((String) timer.getInfo());
     try {
       switch (duty) {
         case SAMPLE -> {

@@ -3,8 +3,8 @@ package org.failoverdashboard.monitoring.domain;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
@@ -67,12 +67,23 @@ public final class PrimaryPositions {
    * @return empty before the primary was seen
    */
   public Optional<Duration> lagOf(Lsn replayed, long nowNanos) {
-    return recent.isEmpty()
-        ? Optional.empty()
-        : Stream.concat(older.stream(), recent.stream())
-            .filter(mark -> mark.position().compareTo(replayed) > 0)
-            .findFirst()
-            .map(mark -> Duration.ofNanos(Math.max(0, nowNanos - mark.atNanos())))
-            .or(() -> Optional.of(Duration.ZERO));
+    if (recent.isEmpty()) {
+      return Optional.empty();
+    }
+    // From the newest on: this is asked after every probe, and a standby is seldom far behind.
+    long sinceNanos = nowNanos;
+    for (Deque<Mark> marks : List.of(recent, older)) {
+      for (Mark mark : marks.reversed()) {
+        if (mark.position().compareTo(replayed) <= 0) {
+          return lag(sinceNanos, nowNanos);
+        }
+        sinceNanos = mark.atNanos();
+      }
+    }
+    return lag(sinceNanos, nowNanos);
+  }
+
+  private static Optional<Duration> lag(long sinceNanos, long nowNanos) {
+    return Optional.of(Duration.ofNanos(Math.max(0, nowNanos - sinceNanos)));
   }
 }

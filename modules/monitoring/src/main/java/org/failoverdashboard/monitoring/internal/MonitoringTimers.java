@@ -31,16 +31,17 @@ public class MonitoringTimers {
   @Inject private MonitoringAssembly monitoring;
   @Resource private TimerService timers;
 
+  /** By their names: any info but a string the container serializes for each call. */
   @PostConstruct
   void start() {
     for (Duty duty : Duty.values()) {
-      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty, false));
+      timers.createIntervalTimer(0, duty.every().toMillis(), new TimerConfig(duty.name(), false));
     }
   }
 
   @Timeout
   void due(Timer timer) {
-    monitoring.perform((Duty) timer.getInfo());
+    monitoring.perform(Duty.valueOf((String) timer.getInfo()));
   }
 
   public void inventoryChanged(@Observes InventoryChanged changed) {

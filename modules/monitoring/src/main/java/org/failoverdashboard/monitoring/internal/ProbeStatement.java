@@ -1,5 +1,7 @@
 package org.failoverdashboard.monitoring.internal;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.failoverdashboard.monitoring.api.observations.Recovery;
 import org.failoverdashboard.monitoring.api.observations.ServerState.Receiver;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
@@ -120,7 +122,15 @@ final class ProbeStatement {
    * @param commit as {@link ServerSettings#COMMIT_SOURCE} answers
    */
   record Sources(String readOnly, String commit) {
+    /** There are a few dozen at most, and to make one takes a third of what it takes to ask it. */
+    private static final Map<Sources, Map<String, String>> MADE = new ConcurrentHashMap<>();
+
     String in(String statement) {
+      return MADE.computeIfAbsent(this, _ -> new ConcurrentHashMap<>())
+          .computeIfAbsent(statement, this::make);
+    }
+
+    private String make(String statement) {
       return statement
           .replace(
               READ_ONLY, from(readOnly, READ_ONLY, ServerSettings.READ_ONLY, ServerSettings.FENCED))
