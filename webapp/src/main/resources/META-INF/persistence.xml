@@ -19,7 +19,7 @@
     <class>org.failoverdashboard.access.internal.sessions.RefreshTokenEntity</class>
     <exclude-unlisted-classes>true</exclude-unlisted-classes>
     <properties>
-      <!-- The bytecode enhancer overflows the stack in Liberty's class loader. -->
+      <!-- The bytecode enhancer overflows the stack in Liberty's class loader, and would come after the entities were loaded. -->
       <property name="hibernate.enhancer.enableDirtyTracking" value="false"/>
       <property name="hibernate.enhancer.enableLazyInitialization" value="false"/>
       <property name="hibernate.transaction.jta.platform"

@@ -32,10 +32,16 @@ public final class BackgroundHibernate extends HibernatePersistenceProvider {
     Map<?, ?> own = new HashMap<>(settings);
     // CDI is not there yet. So nothing is injected into a converter or an entity's listener.
     own.remove(ManagedBeanSettings.JAKARTA_CDI_BEAN_MANAGER);
-    return begin(() -> super.createContainerEntityManagerFactory(unit, own));
+    ClassLoader application = unit.getClassLoader();
+    return begin(() -> {
+      // Liberty gives up the one that this thread has inherited as soon as its own call returns.
+      Thread.currentThread().setContextClassLoader(application);
+      return super.createContainerEntityManagerFactory(unit, own);
+    });
   }
 
   /** Returns at once, with a factory that passes every call on to the one that is being made. */
+  @SuppressWarnings("ReferenceEquality") // a factory equals itself alone, also before it is there
   static EntityManagerFactory begin(Supplier<EntityManagerFactory> making) {
     // The container has no threads for an application that has not started.
     CompletableFuture<EntityManagerFactory> made =
