@@ -182,20 +182,23 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   /**
-   * Until one command has come through, the next also connects and may take long: then it gets a
-   * thread of its own. Not after that, since a virtual thread waits behind all probes that are due,
-   * and Redis would be blamed for it.
+   * Until a ping or the subscription has come through, the next command may have to connect and
+   * take long: then it gets a thread of its own. Not after that, since a virtual thread waits
+   * behind all probes that are due, and Redis would be blamed for it.
    */
   private boolean ping() {
     try {
       RBucket<String> any = redis.getBucket("failover:ping", StringCodec.INSTANCE);
-      Future<Boolean> answer =
+      Future<?> answer =
           connected
               ? any.isExistsAsync()
-              : CompletableFuture.supplyAsync(
-                  any::isExists, asking -> threads.newThread(asking).start());
+              : CompletableFuture.runAsync(
+                  () -> {
+                    any.isExists();
+                    connected = true;
+                  },
+                  asking -> threads.newThread(asking).start());
       answer.get(PING_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-      connected = true;
       return true;
     } catch (TimeoutException | ExecutionException | RuntimeException silent) {
       return false;

@@ -234,6 +234,26 @@ class RedisLiveStoreIT {
     }
   }
 
+  /** At a start it subscribes before any node is probed, and is asked for its health after. */
+  @Test
+  void theSubscriptionIsEnoughForThat() {
+    redis.start();
+    AtomicBoolean busy = new AtomicBoolean();
+    ManualTime clock = new ManualTime();
+    ThreadFactory threads = work -> Thread.ofVirtual().unstarted(busy.get() ? () -> {} : work);
+    try (RedisLiveStore asked = RedisLiveStore.at(redis.url(), watched, threads, clock)) {
+      await(() -> {
+        busy.set(false);
+        asked.hear(_ -> {}, () -> {});
+        busy.set(true);
+        clock.pass(Duration.ofSeconds(2));
+        return asked.available();
+      });
+
+      assertThat(client.getTopic(SharedState.CHANGES).countSubscribers()).isOne();
+    }
+  }
+
   @Test
   void asksOnlySoLongWhetherRedisIsThere() {
     long asked = time.nanoTime();
