@@ -14,7 +14,8 @@ import org.failoverdashboard.regions.api.time.Time;
  *
  * <p>To the server it is the same: a process that flushes WAL holds the WAL write lock and never
  * returns from the kernel. Here it is stopped while it holds that lock, in the delay that {@code
- * commit_delay} makes before the flush (PostgreSQL manual, 28.5 and 19.5.1).
+ * commit_delay} makes before the flush (PostgreSQL manual, 28.5 and 19.5.1). The delay is that
+ * session's alone: any other writer that had it too would hold the lock in its place.
  */
 public final class WedgedDisk implements AutoCloseable {
   private static final int ATTEMPTS = 20;
@@ -41,12 +42,6 @@ public final class WedgedDisk implements AutoCloseable {
     PostgresServer server = primary.server();
     try {
       for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-        // Each time, since the end of an attempt takes the delay away.
-        execute(
-            server,
-            "ALTER SYSTEM SET commit_delay = 100000",
-            "ALTER SYSTEM SET commit_siblings = 0",
-            "SELECT pg_reload_conf()");
         WedgedDisk wedged = stopOneThatFlushes(server, time);
         if (!commits(server)) {
           return wedged;
@@ -65,6 +60,11 @@ public final class WedgedDisk implements AutoCloseable {
       throws SQLException, InterruptedException {
     Connection session = server.connect("postgres");
     ProcessHandle backend = ProcessHandle.of(backend(session)).orElseThrow();
+    Sql.execute(
+        session,
+        "SET synchronous_commit = local",
+        "SET commit_delay = 100000",
+        "SET commit_siblings = 0");
     Thread.ofVirtual().start(() -> commitForEver(session));
     time.sleep(UNTIL_IN_THE_DELAY);
     Signal.STOP.sendTo(backend);
@@ -73,7 +73,6 @@ public final class WedgedDisk implements AutoCloseable {
 
   private static void commitForEver(Connection session) {
     try (Statement statement = session.createStatement()) {
-      statement.execute("SET synchronous_commit = local");
       while (true) {
         statement.execute(COMMIT);
       }
@@ -98,12 +97,6 @@ public final class WedgedDisk implements AutoCloseable {
     return Sql.one(session, "SELECT pg_backend_pid()", row -> row.getLong(1));
   }
 
-  private static void execute(PostgresServer server, String... commands) throws SQLException {
-    try (Connection connection = server.connect("postgres")) {
-      Sql.execute(connection, commands);
-    }
-  }
-
   /** The disk answers again, and what hung goes on; does nothing for a server that has ended. */
   @Override
   public void close() {
@@ -112,13 +105,6 @@ public final class WedgedDisk implements AutoCloseable {
     }
     try {
       session.abort(Runnable::run);
-      if (server.isRunning()) {
-        execute(
-            server,
-            "ALTER SYSTEM RESET commit_delay",
-            "ALTER SYSTEM RESET commit_siblings",
-            "SELECT pg_reload_conf()");
-      }
     } catch (SQLException e) {
       throw new LabException("The disk of " + server.settings().name() + " stays slow", e);
     }
