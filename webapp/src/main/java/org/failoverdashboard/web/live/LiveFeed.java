@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.function.Function;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
@@ -90,10 +89,10 @@ final class LiveFeed {
 
   void accept(Change change) {
     switch (change) {
-      case Change.ViewChanged(var view, long since) -> pacer.changed(view, since);
-      case Change.ReadinessMoved(var view, var found, long since) -> {
-        if (!found.equals(readiness.put(view.id(), found))) {
-          pacer.again(view, since);
+      case Change.ViewChanged(var due) -> pacer.changed(due);
+      case Change.ReadinessMoved(var due, var found) -> {
+        if (!found.equals(readiness.put(due.view().id(), found))) {
+          pacer.again(due);
         }
       }
       case Change.IncidentMoved(var incident, long since) ->
@@ -131,9 +130,7 @@ final class LiveFeed {
     if (rhythm.remaining(now) > 0) {
       return;
     }
-    for (Pacer.Due due : pacer.due(now)) {
-      sendCluster(due.view(), due.sinceNanos());
-    }
+    pacer.due(now).forEach(this::sendCluster);
     if (!outgoing.isEmpty() || numbersRemaining(now).equals(OptionalLong.of(0))) {
       addNumbers(now);
     }
@@ -235,13 +232,13 @@ final class LiveFeed {
     }
   }
 
-  private void sendCluster(ClusterView view, long sinceNanos) {
-    ClusterStatus cluster = ClusterStatus.of(view, readiness.get(view.id()));
+  private void sendCluster(Pacer.Due due) {
+    ClusterStatus cluster = ClusterStatus.of(due.view(), readiness.get(due.view().id()));
     send(
         "cluster:" + cluster.id(),
         Audience.of(cluster.name()),
-        sinceNanos,
-        (n, at) -> new Push.OfCluster(n, at, cluster));
+        due.sinceNanos(),
+        (n, _) -> new Push.OfCluster(n, due.at(), cluster));
   }
 
   private void sightMoved(String observer, Sees sight, long sinceNanos) {
@@ -342,15 +339,15 @@ final class LiveFeed {
 
   /** What the feed is told, in the order in which it happened. */
   sealed interface Change {
-    record ViewChanged(ClusterView view, long sinceNanos) implements Change {}
+    record ViewChanged(Pacer.Due due) implements Change {}
 
     /**
      * Whether the program could act on that cluster is another matter than before.
      *
-     * @param view read after the moment of the change; a newer one may have been told already
+     * @param due with the view read after the moment of the change; a newer one may have been told
+     *     already
      */
-    record ReadinessMoved(ClusterView view, ClusterStatus.Ready readiness, long sinceNanos)
-        implements Change {}
+    record ReadinessMoved(Pacer.Due due, ClusterStatus.Ready readiness) implements Change {}
 
     record IncidentMoved(Incident incident, long sinceNanos) implements Change {}
 

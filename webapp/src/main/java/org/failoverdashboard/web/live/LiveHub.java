@@ -5,6 +5,7 @@ import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +18,7 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.monitoring.api.sharing.Sights.SightChanged;
 import org.failoverdashboard.monitoring.api.simulation.Simulations;
 import org.failoverdashboard.monitoring.api.simulation.Simulations.SimulationsChanged;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
@@ -61,21 +63,20 @@ public class LiveHub {
   @Inject private Time time;
   @Inject private PushMetrics metrics;
 
-  /**
-   * Before the other listeners (CDI 4.1, "Observer ordering"), since the moment taken here is what
-   * browsers are told as {@code at}: through Redis another instance may know of it milliseconds
-   * later.
-   */
+  /** Before the other listeners (CDI 4.1, "Observer ordering"): somebody is looking. */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {
-    changes.add(new Change.ViewChanged(simulations.shown(changed.view()), time.nanoTime()));
+    ClusterView shown = simulations.shown(changed.view());
+    changes.add(new Change.ViewChanged(new Pacer.Due(shown, changed.at(), changed.atNanos())));
   }
 
   void changed(@Observes ReadinessChanged changed) {
     ClusterStatus.Ready readiness = ClusterStatus.Ready.of(changed.readiness());
+    Instant at = time.now();
     long since = time.nanoTime();
     live.cluster(changed.cluster().name())
         .map(simulations::shown)
-        .ifPresent(view -> changes.add(new Change.ReadinessMoved(view, readiness, since)));
+        .map(view -> new Change.ReadinessMoved(new Pacer.Due(view, at, since), readiness))
+        .ifPresent(changes::add);
   }
 
   void changed(@Observes IncidentChanged changed) {

@@ -1,6 +1,7 @@
 package org.failoverdashboard.web.live;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -13,6 +14,7 @@ import java.util.function.BiPredicate;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a cluster's changed view is sent. What people must see goes at once; words go at
@@ -26,11 +28,16 @@ final class Pacer {
   /**
    * A view to send.
    *
-   * @param sinceNanos when it became known
+   * @param at when it became known; the history says the same of that moment
+   * @param sinceNanos the same moment by the monotonic clock
    */
-  record Due(ClusterView view, long sinceNanos) {}
+  record Due(ClusterView view, Instant at, long sinceNanos) {
+    private Due orNewer(@Nullable Due other) {
+      return other != null && other.sinceNanos - sinceNanos > 0 ? other : this;
+    }
+  }
 
-  private record Pace(ClusterView sent, long sentNanos) {}
+  private record Pace(Due sent, long sentNanos) {}
 
   private final long pauseNanos;
   private final Map<ClusterId, Pace> paces = new HashMap<>();
@@ -42,12 +49,13 @@ final class Pacer {
     this.pauseNanos = pause.toNanos();
   }
 
-  void changed(ClusterView view, long nowNanos) {
-    ClusterId id = view.id();
-    Due due = new Due(view, nowNanos);
+  void changed(Due due) {
+    ClusterId id = due.view().id();
     Pace pace = paces.get(id);
     Novelty novelty =
-        pace == null || urgent.containsKey(id) ? Novelty.STATE : Novelty.of(pace.sent(), view);
+        pace == null || urgent.containsKey(id)
+            ? Novelty.STATE
+            : Novelty.of(pace.sent().view(), due.view());
     switch (novelty) {
       case STATE -> {
         urgent.put(id, due);
@@ -68,21 +76,15 @@ final class Pacer {
   /**
    * Something else that is told with a cluster changed: its view goes at once, as a whole.
    *
-   * @param view as it was at that moment or later; what came in since then is not older, and goes
-   *     in its place
+   * @param due with the view as it was at that moment or later; one that became known since then
+   *     goes in its place. When a view was sent says nothing of how old it is
    */
-  void again(ClusterView view, long sinceNanos) {
-    ClusterId id = view.id();
-    Due newest = new Due(view, sinceNanos);
+  void again(Due due) {
+    ClusterId id = due.view().id();
     Pace pace = paces.get(id);
-    if (pace != null && pace.sentNanos() - sinceNanos > 0) {
-      newest = new Due(pace.sent(), sinceNanos);
-    }
+    Due newest = due.orNewer(pace == null ? null : pace.sent());
     for (Map<ClusterId, Due> waiting : List.of(urgent, words, numbers)) {
-      Due due = waiting.remove(id);
-      if (due != null && due.sinceNanos() - sinceNanos > 0) {
-        newest = due;
-      }
+      newest = newest.orNewer(waiting.remove(id));
     }
     urgent.put(id, newest);
   }
@@ -113,7 +115,7 @@ final class Pacer {
       Due next = all.next();
       all.remove();
       nodes += next.view().nodes().size();
-      paces.put(next.view().id(), new Pace(next.view(), sentNanos(next)));
+      paces.put(next.view().id(), new Pace(next, sentNanos(next)));
       due.add(next);
     }
     return due;
@@ -143,7 +145,7 @@ final class Pacer {
   }
 
   private void sent(Due due, long nowNanos) {
-    paces.put(due.view().id(), new Pace(due.view(), nowNanos));
+    paces.put(due.view().id(), new Pace(due, nowNanos));
   }
 
   private long sentNanos(Due due) {

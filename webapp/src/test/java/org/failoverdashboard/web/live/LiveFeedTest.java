@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -55,9 +57,7 @@ class LiveFeedTest {
     FakeWire browser = join(null);
     ClusterStatus.Ready readiness = new ClusterStatus.Ready(false, true, false, 2);
 
-    feed.accept(
-        new Change.ReadinessMoved(
-            Clusters.orders(1, Clusters.primary()), readiness, time.nanoTime()));
+    feed.accept(new Change.ReadinessMoved(now(orders(1, primary())), readiness));
     feed.flush();
     change(2);
 
@@ -71,20 +71,28 @@ class LiveFeedTest {
   @Test
   void readinessNeverBringsBackAViewThatIsOutOfDate() {
     FakeWire browser = join(null);
-    long since = time.nanoTime();
+    Pacer.Due looked = now(orders(1, primary()));
     time.pass(Duration.ofMillis(1));
     change(2);
     time.pass(Duration.ofMillis(1));
 
-    feed.accept(
-        new Change.ReadinessMoved(
-            Clusters.orders(1, Clusters.primary()),
-            new ClusterStatus.Ready(false, true, false, 2),
-            since));
+    feed.accept(new Change.ReadinessMoved(looked, new ClusterStatus.Ready(false, true, false, 2)));
     feed.flush();
 
     assertThat(read(browser, 2).at("/cluster/readiness/findings").asInt()).isEqualTo(2);
     assertThat(read(browser, 2).at("/cluster/term").asLong()).isEqualTo(2);
+  }
+
+  /** The wall clock may have been set since. */
+  @Test
+  void aViewIsToldWithTheMomentThatTheHistoryKeeps() {
+    FakeWire browser = join(null);
+    Instant at = time.now().minusSeconds(7);
+
+    feed.accept(new Change.ViewChanged(new Pacer.Due(orders(1, primary()), at, time.nanoTime())));
+    feed.flush();
+
+    assertThat(Instant.parse(read(browser, 1).get("at").asText())).isEqualTo(at);
   }
 
   @Test
@@ -213,7 +221,7 @@ class LiveFeedTest {
   void whatChangesTogetherGoesInOneFrame() {
     FakeWire browser = join(null);
 
-    feed.accept(new Change.ViewChanged(orders(1, primary()), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, primary()))));
     feed.accept(new Change.Happened(event(7), time.nanoTime()));
     feed.flush();
 
@@ -267,7 +275,7 @@ class LiveFeedTest {
     change(1);
 
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(orders(1, at(2_000)), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
     feed.flush();
 
     assertThat(types(browser)).containsExactly("snapshot", "cluster", "numbers");
@@ -280,13 +288,13 @@ class LiveFeedTest {
   void numbersThatNobodyHearsAreNotWaitedFor() {
     change(1);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(orders(1, at(2_000)), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
     feed.flush();
     assertThat(feed.nextFlush()).isEmpty();
 
     FakeWire browser = join(null);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(orders(1, at(3_000)), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, at(3_000)))));
     feed.flush();
 
     assertThat(types(browser)).containsExactly("snapshot", "numbers");
@@ -295,7 +303,7 @@ class LiveFeedTest {
   @Test
   void saysWhenTheChangeBecameKnownHoweverLateItIsWritten() {
     FakeWire browser = join(null);
-    feed.accept(new Change.ViewChanged(orders(1, primary()), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, primary()))));
     String known = time.now().toString();
     time.pass(Duration.ofMillis(30));
 
@@ -426,7 +434,7 @@ class LiveFeedTest {
     FakeWire catalog = join(ONLY_CATALOG, null);
     change(1);
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(orders(1, at(2_000)), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(1, at(2_000)))));
     time.pass(Duration.ofSeconds(2));
     feed.flush();
 
@@ -472,8 +480,12 @@ class LiveFeedTest {
 
   private void change(long term) {
     time.pass(Duration.ofSeconds(1));
-    feed.accept(new Change.ViewChanged(orders(term, primary()), time.nanoTime()));
+    feed.accept(new Change.ViewChanged(now(orders(term, primary()))));
     feed.flush();
+  }
+
+  private Pacer.Due now(ClusterView view) {
+    return new Pacer.Due(view, time.now(), time.nanoTime());
   }
 
   private void happen(long number) {

@@ -5,6 +5,7 @@ import static org.failoverdashboard.web.Clusters.orders;
 import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.UUID;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
@@ -19,7 +20,7 @@ class PacerTest {
 
   @Test
   void theFirstViewOfAClusterGoesAtOnce() {
-    pacer.changed(at(1_000), 0);
+    changed(at(1_000), 0);
 
     assertThat(pacer.due(0)).extracting(Pacer.Due::view).containsExactly(at(1_000));
   }
@@ -27,8 +28,8 @@ class PacerTest {
   @Test
   void numbersWaitUntilThereIsRoomAndOnlyTheNewestGo() {
     sent(at(1_000), 0);
-    pacer.changed(at(2_000), 10 * MS);
-    pacer.changed(at(3_000), 20 * MS);
+    changed(at(2_000), 10 * MS);
+    changed(at(3_000), 20 * MS);
 
     assertThat(pacer.due(500 * MS)).isEmpty();
     assertThat(pacer.numbersWait()).isTrue();
@@ -40,9 +41,9 @@ class PacerTest {
   void numbersThatWaitForTheLongestTimeGoFirst() {
     for (int cluster = 0; cluster < 3; cluster++) {
       sent(cluster(cluster, 1_000), 0);
-      pacer.changed(cluster(cluster, 2_000), 10 * MS);
+      changed(cluster(cluster, 2_000), 10 * MS);
     }
-    pacer.changed(cluster(0, 3_000), 20 * MS);
+    changed(cluster(0, 3_000), 20 * MS);
 
     assertThat(pacer.numbers(1)).extracting(Pacer.Due::view).containsExactly(cluster(0, 3_000));
     assertThat(pacer.numbers(2))
@@ -54,11 +55,11 @@ class PacerTest {
   void afterASnapshotOnlyWhatWaitedBeforeItGoesAgainAsAWhole() {
     sent(cluster(0, 1_000), 0);
     sent(cluster(1, 1_000), 0);
-    pacer.changed(down(1), 10 * MS);
+    changed(down(1), 10 * MS);
 
     pacer.clear();
-    pacer.changed(cluster(0, 2_000), 20 * MS);
-    pacer.changed(cluster(1, 1_000), 20 * MS);
+    changed(cluster(0, 2_000), 20 * MS);
+    changed(cluster(1, 1_000), 20 * MS);
 
     assertThat(pacer.due(20 * MS)).extracting(Pacer.Due::view).containsExactly(cluster(1, 1_000));
     assertThat(pacer.numbers(10)).extracting(Pacer.Due::view).containsExactly(cluster(0, 2_000));
@@ -67,8 +68,8 @@ class PacerTest {
   @Test
   void wordsGoOnceInAWhileAndOnlyTheNewest() {
     sent(saying("one"), 0);
-    pacer.changed(saying("two"), 10 * MS);
-    pacer.changed(saying("three"), 20 * MS);
+    changed(saying("two"), 10 * MS);
+    changed(saying("three"), 20 * MS);
 
     assertThat(pacer.due(99 * MS)).isEmpty();
     assertThat(pacer.nextDue(20 * MS)).hasValue(80 * MS);
@@ -81,7 +82,7 @@ class PacerTest {
     sent(at(1_000), 0);
     ClusterView down = orders(1, Clusters.primary(), standby(2, NodeState.DOWN));
 
-    pacer.changed(down, 10 * MS);
+    changed(down, 10 * MS);
 
     assertThat(pacer.due(10 * MS)).extracting(Pacer.Due::view).containsExactly(down);
   }
@@ -90,9 +91,30 @@ class PacerTest {
   void aNewTermGoesAtOnce() {
     sent(at(1_000), 0);
 
-    pacer.changed(orders(2, Clusters.primary(), standby(2, NodeState.STREAMING)), 10 * MS);
+    changed(orders(2, Clusters.primary(), standby(2, NodeState.STREAMING)), 10 * MS);
 
     assertThat(pacer.due(10 * MS)).hasSize(1);
+  }
+
+  /** Both changes wait for the feed's thread while it sends what it took before them. */
+  @Test
+  void aViewThatLeftLateDoesNotTakeThePlaceOfANewerOne() {
+    changed(cluster(0, 1_000), 0);
+    pacer.due(30 * MS);
+
+    changed(down(0), 10 * MS);
+    pacer.again(due(down(0), 20 * MS));
+
+    assertThat(pacer.due(31 * MS)).containsExactly(due(down(0), 20 * MS));
+  }
+
+  @Test
+  void aViewThatGoesAgainIsNotDatedBeforeItWasKnown() {
+    sent(down(0), 20 * MS);
+
+    pacer.again(due(cluster(0, 1_000), 10 * MS));
+
+    assertThat(pacer.due(30 * MS)).containsExactly(due(down(0), 20 * MS));
   }
 
   private static ClusterView cluster(int number, long position) {
@@ -125,8 +147,16 @@ class PacerTest {
         view.since());
   }
 
+  private void changed(ClusterView view, long nanos) {
+    pacer.changed(due(view, nanos));
+  }
+
+  private static Pacer.Due due(ClusterView view, long nanos) {
+    return new Pacer.Due(view, Instant.EPOCH.plusNanos(nanos), nanos);
+  }
+
   private void sent(ClusterView view, long nanos) {
-    pacer.changed(view, nanos);
+    changed(view, nanos);
     pacer.due(nanos);
   }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class PastIT {
-  /** A push and its record are made by one thread, which a busy machine may stop in between. */
+  /** A push of readiness reads the clock, then the view; a busy machine may stop it in between. */
   private static final long TOLERANCE_MS = 20;
 
   private final RunningSystem system = RunningSystem.get();

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
@@ -140,6 +141,6 @@ class StandInTest {
     public void observed(ClusterObserved observed) {}
 
     @Override
-    public void changed(ClusterView before, ClusterView after) {}
+    public void changed(ClusterView before, ClusterViewChanged after) {}
   }
 }

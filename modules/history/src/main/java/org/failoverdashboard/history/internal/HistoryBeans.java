@@ -86,7 +86,7 @@ class HistoryBeans {
   }
 
   void changed(@Observes ClusterViewChanged changed, ViewRecorder recorder) {
-    recorder.changed(changed.view());
+    recorder.changed(changed);
   }
 
   /** For alerting, too. Whoever reads from the replica asks for {@link ReplicaSource}. */

@@ -231,11 +231,12 @@ public final class ClusterWatch {
     ClusterObservations seen = Succession.kept(observed, diagnosis.kind(), now);
     ClusterView before = known.view();
     ClusterView view = view(seen, diagnosis, before);
+    var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     known = new Known(seen, view);
     announcer.observed(new ClusterObserved(seen, diagnosis));
     signOfLife.accept(seen);
     if (!view.equals(before)) {
-      announcer.changed(before, view);
+      announcer.changed(before, changed);
     }
   }
 
@@ -285,7 +286,7 @@ public final class ClusterWatch {
     void observed(ClusterObserved observed);
 
     /** When the view differs from the one before. */
-    void changed(ClusterView before, ClusterView after);
+    void changed(ClusterView before, ClusterViewChanged after);
   }
 
   /**
@@ -308,9 +309,9 @@ public final class ClusterWatch {
     }
 
     @Override
-    public void changed(ClusterView before, ClusterView after) {
-      fire(onChanged, new ClusterViewChanged(after));
-      for (DomainEvent event : transitions.between(before, after)) {
+    public void changed(ClusterView before, ClusterViewChanged after) {
+      fire(onChanged, after);
+      for (DomainEvent event : transitions.between(before, after.view())) {
         fire(onHappened, event);
       }
     }

@@ -3,9 +3,14 @@ package org.failoverdashboard.monitoring.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.failoverdashboard.lab.fixture.ManualTime;
 import org.failoverdashboard.monitoring.Scene;
 import org.failoverdashboard.monitoring.Servers;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
@@ -14,6 +19,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.time.SystemTime;
@@ -74,6 +80,23 @@ class ClusterWatchTest {
     assertThat(told).as("silence means more by time alone").hasValue(3);
   }
 
+  @Test
+  void aViewIsOfTheMomentBeforeAnybodyWasToldOfIt() {
+    ManualTime manual = new ManualTime();
+    Instant known = manual.now();
+    List<ClusterViewChanged> told = new ArrayList<>();
+    var events =
+        new ClusterWatch.Events(
+            _ -> manual.pass(Duration.ofMillis(5)),
+            told::add,
+            _ -> {},
+            new ViewTransitions("fra-1", UUID::randomUUID, manual));
+
+    new ClusterWatch(cluster, events, manual).observed(answeredTwoSecondsAgo());
+
+    assertThat(told).extracting(ClusterViewChanged::at).containsExactly(known);
+  }
+
   /** As one that was imported paused: nobody publishes its primary before it is resumed. */
   @Test
   void clientsFindTheOnlyWriterOfAPausedClusterThatWasJustAdded() {
@@ -110,7 +133,7 @@ class ClusterWatchTest {
       }
 
       @Override
-      public void changed(ClusterView before, ClusterView after) {}
+      public void changed(ClusterView before, ClusterViewChanged after) {}
     };
   }
 
@@ -129,6 +152,6 @@ class ClusterWatchTest {
     }
 
     @Override
-    public void changed(ClusterView before, ClusterView after) {}
+    public void changed(ClusterView before, ClusterViewChanged after) {}
   }
 }

@@ -21,6 +21,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.regions.api.inventory.Node;
@@ -204,6 +205,6 @@ final class WatchedLab implements AutoCloseable {
     }
 
     @Override
-    public void changed(ClusterView before, ClusterView after) {}
+    public void changed(ClusterView before, ClusterViewChanged after) {}
   }
 }

@@ -18,6 +18,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.monitoring.api.observations.WriteCheck;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
@@ -115,7 +116,7 @@ final class Watches implements ClusterWatches, Announcer {
   }
 
   @Override
-  public void changed(ClusterView before, ClusterView after) {}
+  public void changed(ClusterView before, ClusterViewChanged after) {}
 
   private ClusterObserved sabotaged(ClusterObserved observed) {
     return new ClusterObserved(observed.observations(), sabotage.of(observed.diagnosis()));

@@ -8,6 +8,7 @@ import org.failoverdashboard.history.domain.past.ViewChanges;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 import org.failoverdashboard.history.internal.events.EventRecorder;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.ClusterViewChanged;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.Actor;
@@ -42,8 +43,8 @@ public final class ViewRecorder {
   }
 
   /** Returns at once. Of one cluster called in the order in which its views were made. */
-  public void changed(ClusterView view) {
-    changes.changed(view, time.now(), time.nanoTime()).ifPresent(this::record);
+  public void changed(ClusterViewChanged changed) {
+    changes.changed(changed.view(), changed.at(), time.nanoTime()).ifPresent(this::record);
   }
 
   /** Records what waited, since more changed than may be written at once. */
