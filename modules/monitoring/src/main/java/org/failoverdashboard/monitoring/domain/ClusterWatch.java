@@ -231,8 +231,9 @@ public final class ClusterWatch {
     ClusterObservations seen = Succession.kept(observed, diagnosis.kind(), now);
     ClusterView before = known.view();
     ClusterView view = view(seen, diagnosis, before);
-    var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     known = new Known(seen, view);
+    // In this order: whoever read the clock and then the view before has the earlier moment.
+    var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     announcer.observed(new ClusterObserved(seen, diagnosis));
     signOfLife.accept(seen);
     if (!view.equals(before)) {
