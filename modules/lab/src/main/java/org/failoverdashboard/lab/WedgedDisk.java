@@ -23,12 +23,10 @@ public final class WedgedDisk implements AutoCloseable {
   private static final int PATIENCE_MS = 700;
   private static final String COMMIT = "SELECT pg_logical_emit_message(true, 'lab', 'wedge')";
 
-  private final PostgresServer server;
   private final Connection session;
   private final ProcessHandle backend;
 
-  private WedgedDisk(PostgresServer server, Connection session, ProcessHandle backend) {
-    this.server = server;
+  private WedgedDisk(Connection session, ProcessHandle backend) {
     this.session = session;
     this.backend = backend;
   }
@@ -68,7 +66,7 @@ public final class WedgedDisk implements AutoCloseable {
     Thread.ofVirtual().start(() -> commitForEver(session));
     time.sleep(UNTIL_IN_THE_DELAY);
     Signal.STOP.sendTo(backend);
-    return new WedgedDisk(server, session, backend);
+    return new WedgedDisk(session, backend);
   }
 
   private static void commitForEver(Connection session) {
@@ -106,7 +104,7 @@ public final class WedgedDisk implements AutoCloseable {
     try {
       session.abort(Runnable::run);
     } catch (SQLException e) {
-      throw new LabException("The disk of " + server.settings().name() + " stays slow", e);
+      throw new LabException("The session that wedged the disk does not end", e);
     }
   }
 }
