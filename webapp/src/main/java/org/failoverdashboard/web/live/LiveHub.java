@@ -71,8 +71,9 @@ public class LiveHub {
 
   void changed(@Observes ReadinessChanged changed) {
     ClusterStatus.Ready readiness = ClusterStatus.Ready.of(changed.readiness());
-    Instant at = time.now();
+    // In this order: a view that becomes known in between counts as newer, with its own moment.
     long since = time.nanoTime();
+    Instant at = time.now();
     live.cluster(changed.cluster().name())
         .map(simulations::shown)
         .map(view -> new Change.ReadinessMoved(new Pacer.Due(view, at, since), readiness))

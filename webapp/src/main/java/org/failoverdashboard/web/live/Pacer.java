@@ -14,7 +14,6 @@ import java.util.function.BiPredicate;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a cluster's changed view is sent. What people must see goes at once; words go at
@@ -28,16 +27,12 @@ final class Pacer {
   /**
    * A view to send.
    *
-   * @param at when it became known; the history says the same of that moment
+   * @param at when it became known
    * @param sinceNanos the same moment by the monotonic clock
    */
-  record Due(ClusterView view, Instant at, long sinceNanos) {
-    private Due orNewer(@Nullable Due other) {
-      return other != null && other.sinceNanos - sinceNanos > 0 ? other : this;
-    }
-  }
+  record Due(ClusterView view, Instant at, long sinceNanos) {}
 
-  private record Pace(Due sent, long sentNanos) {}
+  private record Pace(ClusterView sent, long sentNanos) {}
 
   private final long pauseNanos;
   private final Map<ClusterId, Pace> paces = new HashMap<>();
@@ -45,17 +40,21 @@ final class Pacer {
   private final Map<ClusterId, Due> words = new LinkedHashMap<>();
   private final Map<ClusterId, Due> numbers = new LinkedHashMap<>();
 
+  /** Whether it waits, was sent, or went with a snapshot. */
+  private final Map<ClusterId, Due> newest = new HashMap<>();
+
   Pacer(Duration pause) {
     this.pauseNanos = pause.toNanos();
   }
 
   void changed(Due due) {
     ClusterId id = due.view().id();
+    newest.put(id, due);
     Pace pace = paces.get(id);
     Novelty novelty =
         pace == null || urgent.containsKey(id)
             ? Novelty.STATE
-            : Novelty.of(pace.sent().view(), due.view());
+            : Novelty.of(pace.sent(), due.view());
     switch (novelty) {
       case STATE -> {
         urgent.put(id, due);
@@ -81,12 +80,13 @@ final class Pacer {
    */
   void again(Due due) {
     ClusterId id = due.view().id();
-    Pace pace = paces.get(id);
-    Due newest = due.orNewer(pace == null ? null : pace.sent());
-    for (Map<ClusterId, Due> waiting : List.of(urgent, words, numbers)) {
-      newest = newest.orNewer(waiting.remove(id));
-    }
-    urgent.put(id, newest);
+    words.remove(id);
+    numbers.remove(id);
+    urgent.put(id, newest.merge(id, due, Pacer::later));
+  }
+
+  private static Due later(Due known, Due told) {
+    return known.sinceNanos() - told.sinceNanos() > 0 ? known : told;
   }
 
   /** The whole views to be sent now; they count as sent. */
@@ -115,7 +115,7 @@ final class Pacer {
       Due next = all.next();
       all.remove();
       nodes += next.view().nodes().size();
-      paces.put(next.view().id(), new Pace(next, sentNanos(next)));
+      paces.put(next.view().id(), new Pace(next.view(), sentNanos(next)));
       due.add(next);
     }
     return due;
@@ -145,7 +145,7 @@ final class Pacer {
   }
 
   private void sent(Due due, long nowNanos) {
-    paces.put(due.view().id(), new Pace(due, nowNanos));
+    paces.put(due.view().id(), new Pace(due.view(), nowNanos));
   }
 
   private long sentNanos(Due due) {

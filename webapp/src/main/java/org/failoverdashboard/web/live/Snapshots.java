@@ -60,11 +60,12 @@ final class Snapshots {
   }
 
   private List<Frame> written(Visible visible, String epoch, long seq) {
+    // First: a state may be over before the rest of the picture is put together.
+    long now = writer.time().nanoTime();
     Picture whole = picture.apply(visible);
     List<Slice> slices = slices(whole);
     Picture first = reduced(whole, slices.getFirst());
     int more = slices.size() - 1;
-    long now = writer.time().nanoTime();
     List<Frame> frames = new ArrayList<>();
     frames.add(
         Frame.of(

@@ -39,11 +39,13 @@ class LiveFeedTest {
   private final ObjectMapper json = new Json().mapper();
   private final ManualTime time = new ManualTime();
   private int pictures;
+  private Duration pictureTakes = Duration.ZERO;
   private final LiveFeed feed =
       new LiveFeed(
           "epoch",
           visible -> {
             pictures++;
+            time.pass(pictureTakes);
             return new Picture(
                 "here", List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(),
                 List.of());
@@ -93,6 +95,14 @@ class LiveFeedTest {
     feed.flush();
 
     assertThat(Instant.parse(read(browser, 1).get("at").asText())).isEqualTo(at);
+  }
+
+  @Test
+  void aSnapshotIsOfTheMomentInWhichItWasBegun() {
+    Instant begun = time.now();
+    pictureTakes = Duration.ofMillis(5);
+
+    assertThat(Instant.parse(read(join(null), 0).get("at").asText())).isEqualTo(begun);
   }
 
   @Test

@@ -117,6 +117,17 @@ class PacerTest {
     assertThat(pacer.due(30 * MS)).containsExactly(due(down(0), 20 * MS));
   }
 
+  @Test
+  void aViewThatWentWithASnapshotIsNotFollowedByAnOlderOne() {
+    sent(cluster(0, 1_000), 0);
+    changed(down(0), 20 * MS);
+    pacer.clear();
+
+    pacer.again(due(cluster(0, 1_000), 10 * MS));
+
+    assertThat(pacer.due(30 * MS)).containsExactly(due(down(0), 20 * MS));
+  }
+
   private static ClusterView cluster(int number, long position) {
     return orders(
         new UUID(2, number),

@@ -2,6 +2,7 @@ package org.failoverdashboard.web.live.status;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.List;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.history.api.events.EventLog;
@@ -41,10 +42,12 @@ public class Pictures {
   }
 
   private Picture all(int mostEvents) {
+    // First, so that they are of the moment that a snapshot names.
+    List<ClusterView> views = live.clusters();
     return new Picture(
         watches.observer(),
         observers.now(),
-        live.clusters().stream().map(simulations::shown).map(this::status).toList(),
+        views.stream().map(simulations::shown).map(this::status).toList(),
         inventory.regions(),
         incidents.recent(Integer.MAX_VALUE).stream().filter(this::canEnd).toList(),
         events.recent(mostEvents).stream().map(RecordedEvent::event).toList(),

@@ -7,8 +7,8 @@ import java.time.Instant;
  * the one before. {@code LiveHub} hands it to the browsers. Observers must return at once: hand the
  * view on, do no I/O.
  *
- * @param at when it became the cluster's view. Browsers are told this moment and the history keeps
- *     it: a state may last less long than it takes to tell one listener after the other
+ * @param at when it became the cluster's view. Whoever tells or keeps the view names this moment: a
+ *     state may last less long than it takes to tell one listener after the other
  * @param atNanos the same moment by the monotonic clock
  */
 public record ClusterViewChanged(ClusterView view, Instant at, long atNanos) {}
