@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.failoverdashboard.embedded.ControlServer;
 import org.failoverdashboard.embedded.ProgramSecrets;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
@@ -99,7 +100,7 @@ final class RotateKey {
       throw new LauncherException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {
       throw new LauncherException(
-          "Nothing was changed, run it again; the control database said: " + e.getMessage(), e);
+          "Nothing was changed, run it again; the control database said: " + Sql.why(e), e);
     }
   }
 

@@ -45,8 +45,7 @@ public final class ControlSql {
     if (REFUSALS.stream().noneMatch(state::startsWith)) {
       return new ControlDatabaseException("The control database does not answer now.", failure);
     }
-    // What follows names values.
-    String refusal = String.valueOf(failure.getMessage()).lines().findFirst().orElse(state);
+    String refusal = Sql.why(failure);
     return new ControlDatabaseException("The control database refused it: " + refusal, failure);
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.failover.internal.observers.Lease;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,12 @@ public final class LeasedStatements {
           bind(statement, token, parameters);
           return statement.executeUpdate();
         });
+  }
+
+  /** Whether the control database has the lease as held with that token now. */
+  boolean holds(long token) throws LedgerException {
+    return !read(HELD + "select token from held", row -> row.getLong(1), Lease.NAME, holder, token)
+        .isEmpty();
   }
 
   /** Every row or none; the driver sends a batch as one transaction. */
@@ -149,8 +156,7 @@ public final class LeasedStatements {
     if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
       return new LedgerException(NOT_LEADING, "another observer has recorded it", failure);
     }
-    String message = String.valueOf(failure.getMessage());
-    return new LedgerException(UNAVAILABLE, "the control database: " + message, failure);
+    return new LedgerException(UNAVAILABLE, "the control database: " + Sql.why(failure), failure);
   }
 
   private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)

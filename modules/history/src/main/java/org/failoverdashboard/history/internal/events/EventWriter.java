@@ -2,7 +2,6 @@ package org.failoverdashboard.history.internal.events;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.sql.BatchUpdateException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
+import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -155,7 +155,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
       batchDone();
       return true;
     } catch (SQLException e) {
-      SQLException because = withoutRows(e);
+      SQLException because = Sql.withoutRows(e);
       database.silent("The control database does not take events: " + because.getMessage());
       missed(because);
     } catch (RuntimeException e) {
@@ -242,12 +242,6 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   private void lost(String type, UUID id, Exception because) {
     unstorable++;
     LOG.log(Level.ERROR, "Event " + id + " (" + type + ") cannot be stored and is lost", because);
-  }
-
-  /** The message of a failed batch quotes a whole row; what comes after it says only why. */
-  private static SQLException withoutRows(SQLException e) {
-    SQLException why = e.getNextException();
-    return e instanceof BatchUpdateException && why != null ? why : e;
   }
 
   private void reached(boolean stored) {

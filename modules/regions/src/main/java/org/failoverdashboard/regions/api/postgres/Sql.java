@@ -1,5 +1,6 @@
 package org.failoverdashboard.regions.api.postgres;
 
+import java.sql.BatchUpdateException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -143,6 +144,17 @@ public final class Sql {
       statement.setObject(
           i + 1, parameter instanceof Instant at ? at.atOffset(ZoneOffset.UTC) : parameter);
     }
+  }
+
+  /** The message of a failed batch quotes a whole row; what comes after it says only why. */
+  public static SQLException withoutRows(SQLException failure) {
+    SQLException why = failure.getNextException();
+    return failure instanceof BatchUpdateException && why != null ? why : failure;
+  }
+
+  /** In one line for people: the lines that follow name values, and places in the statement. */
+  public static String why(SQLException failure) {
+    return String.valueOf(withoutRows(failure).getMessage()).lines().findFirst().orElse("");
   }
 
   public static Instant instant(ResultSet row, String column) throws SQLException {
