@@ -80,6 +80,7 @@ final class Resumption {
 
   /** A failover is recorded as running; false when it is the one this supervision is at. */
   boolean offer(Claim claim) {
+    state.recordedAsRunning(claim);
     boolean ours = state.isAt(claim);
     if (!ours) {
       waiting.set(claim);
@@ -97,12 +98,30 @@ final class Resumption {
     OpenIncident open = state.carriedOn(claim);
     state.at(claim);
     try {
-      return resume(claim, means.records().progress(claim), open, seen);
+      Cluster cluster = seen.observations().cluster();
+      if (cluster.term() > claim.term()) {
+        String reason = "the cluster is in a later term: the record of this one's end was lost";
+        state.carryOut(claim, open, failover -> failover.leave(null, "term-lost", reason));
+        return true;
+      }
+      return resume(claim, progress(claim, cluster), open, seen);
     } catch (LedgerException notNow) {
       state.leave();
       open.blocked("no-progress", notNow.reason(), Map.of());
       return true;
     }
+  }
+
+  /**
+   * Within its term only this failover publishes anybody: that one was promoted, even if the
+   * records have lost it. What is seen of the published primary says nothing of the old one then.
+   */
+  private Progress progress(Claim claim, Cluster cluster) throws LedgerException {
+    Progress recorded = means.records().progress(claim);
+    NodeId published = cluster.term() == claim.term() ? cluster.primary() : null;
+    return published == null || published.equals(claim.electorate().oldPrimary())
+        ? recorded
+        : new Progress(published, recorded.fencing(), recorded.upstreams());
   }
 
   /**
@@ -206,6 +225,12 @@ final class Resumption {
                           Failover.ask(claim.electorate(), means.servers(), means.together()))
                       : failover.carryOn(progress));
       case UNPROVED -> {
+        if (progress.upstreams().isEmpty()) {
+          // A promotion may be lost with it: the rules for standbys that were left cut mind that.
+          String reason = "the standbys are cut, and the record of that is lost";
+          state.carryOut(claim, open, failover -> failover.giveWay(progress, "proof-lost", reason));
+          break;
+        }
         state.carryOut(claim.knowing(true), open, failover -> failover.carryOnUnproved(progress));
         if (!state.isAt(claim)) {
           // Its standbys have their upstream back, and bear witness once they tried it.
@@ -529,9 +554,9 @@ final class Resumption {
       attempt = since;
     }
     Duration limit = policy(seen).silenceLimit().plus(TESTIMONY);
-    boolean asked =
-        now - since.sinceNanos() >= limit.toNanos()
-            || Facts.nobodyIsLeftToAsk(seen.observations(), seen.diagnosis(), now);
-    return asked && !progress.upstreams().isEmpty() ? Stand.UNPROVED : Stand.OPEN;
+    boolean asked = now - since.sinceNanos() >= limit.toNanos() && !progress.upstreams().isEmpty();
+    return asked || Facts.nobodyIsLeftToAsk(seen.observations(), seen.diagnosis(), now)
+        ? Stand.UNPROVED
+        : Stand.OPEN;
   }
 }

@@ -83,7 +83,7 @@ public final class SupervisedCluster {
   private boolean awaitsStandby;
 
   /** The failover that it is at, or was at last. */
-  private volatile @Nullable Claim actingOn;
+  private final AtomicReference<@Nullable Acting> actingOn = new AtomicReference<>();
 
   private @Nullable Undoing undoing;
 
@@ -381,21 +381,50 @@ public final class SupervisedCluster {
 
   // ---- the failover or switchover that it is at
 
+  private record Acting(UUID failover, Stage stage) {}
+
+  private enum Stage {
+    UNDER_WAY,
+    ENDED,
+    /** The records were found to have it as running since, by a reading that may be older. */
+    FOUND_RUNNING
+  }
+
   /** Asked from any thread. */
   boolean isAt(Claim claim) {
-    Claim own = actingOn;
-    return own != null && own.id().equals(claim.id());
+    Acting own = actingOn.get();
+    return own != null && own.failover().equals(claim.id());
+  }
+
+  /**
+   * Told by whoever reads the records, after each reading. The second one after its end began later
+   * than that: the control database has lost the end, and would take no other claim.
+   */
+  void recordedAsRunning(Claim claim) {
+    UUID id = claim.id();
+    actingOn.updateAndGet(own ->
+        own == null || !own.failover().equals(id)
+            ? own
+            : switch (own.stage()) {
+              case UNDER_WAY -> own;
+              case ENDED -> new Acting(id, Stage.FOUND_RUNNING);
+              case FOUND_RUNNING -> null;
+            });
   }
 
   /** From here on nobody else of this observer begins with that failover. */
   public void at(Claim claim) {
-    actingOn = claim;
+    actingOn.set(new Acting(claim.id(), Stage.UNDER_WAY));
     situation.failoverBegan(cluster);
   }
 
   /** Whoever asks next may carry it on again. */
   void leave() {
-    actingOn = null;
+    actingOn.set(null);
+  }
+
+  private void endRecorded() {
+    actingOn.updateAndGet(own -> own == null ? null : new Acting(own.failover(), Stage.ENDED));
   }
 
   @FunctionalInterface
@@ -429,6 +458,7 @@ public final class SupervisedCluster {
     SwitchoverReport report = open.report(of.name(), claim.term());
     switch (course.of(means.switchover(spared(claim), target, report, counsel))) {
       case FailoverEnd.Completed _, FailoverEnd.Abandoned _ -> {
+        endRecorded();
         // No cool-down follows on what was planned.
         situation.failoverAbandoned(cluster);
         completed();
@@ -463,11 +493,13 @@ public final class SupervisedCluster {
   void ended(OpenIncident open, FailoverEnd end) {
     switch (end) {
       case FailoverEnd.Completed _ -> {
+        endRecorded();
         situation.failoverCompleted(cluster);
         hesitation.end();
         completed();
       }
       case FailoverEnd.Abandoned abandoned -> {
+        endRecorded();
         situation.failoverAbandoned(cluster);
         hesitation.beginLongest();
         open.blocked(abandoned.rule(), abandoned.reason(), Map.of());

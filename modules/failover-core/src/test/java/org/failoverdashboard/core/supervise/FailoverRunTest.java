@@ -10,12 +10,15 @@ import java.util.List;
 import java.util.Objects;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What follows from how a failover or switchover ends. */
 class FailoverRunTest {
@@ -36,6 +39,24 @@ class FailoverRunTest {
 
     assertThat(offered).isNotEmpty().containsOnly(false);
     assertThat(running()).isFalse();
+  }
+
+  /** The first reading may have begun before the end was recorded. */
+  @ParameterizedTest
+  @ValueSource(strings = {"completed", "abandoned", "switchover"})
+  void oneWhoseEndTheRecordsHaveLostIsCarriedOnAtTheSecondReading(String how)
+      throws InterruptedException {
+    switch (how) {
+      case "abandoned" -> room.servers.onCall = what -> room.seen.paused();
+      case "switchover" -> orderSwitchover();
+      default -> {}
+    }
+    supervisor.consider();
+    assertThat(running()).isFalse();
+    Claim ended = Objects.requireNonNull(room.records.claimed);
+
+    assertThat(supervisor.carryOn(ended)).isFalse();
+    assertThat(supervisor.carryOn(ended)).isTrue();
   }
 
   /** Both hold every commit; a command may have made another server of beta a moment later. */

@@ -191,6 +191,21 @@ class ResumptionTest {
     assertThat(room.records.log).contains("completed");
   }
 
+  /** The control database kept the claim, and lost what came after it. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void whereTheyWereCutWithoutARecordItEndsAndNobodyIsPromoted(boolean planned)
+      throws InterruptedException {
+    room.seen = TestCluster.healthy().refuses("alpha").cut("beta", 1000).cut("gamma", 1000);
+    room.diagnosed = Kind.PRIMARY_SUSPECTED;
+    room.records.progress = Progress.NONE;
+
+    assertThat(resume(planned ? switchover() : room.claim())).isEqualTo(Next.WHEN_WOKEN);
+
+    assertThat(room.records.log).contains("abandoned");
+    assertThat(room.servers.log).isEmpty();
+  }
+
   @Test
   void whereOneWasNotItIsAskedFirst() throws InterruptedException {
     room.seen =
@@ -317,6 +332,33 @@ class ResumptionTest {
 
     assertThat(room.servers.log).containsExactlyInAnyOrder("restore beta", "restore gamma");
     assertThat(room.records.log).contains("abandoned");
+  }
+
+  /** The inventory still knows of it; that beta is well does not say that alpha is back. */
+  @Test
+  void aPromotionThatWasPublishedIsFinishedThoughItsRecordIsLost() throws InterruptedException {
+    Claim claim = inTerm(room.seen.cluster().term(), room.claim());
+    room.seen = TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2).published("beta");
+    room.servers.down.clear();
+    room.records.progress = new Progress(null, true, cut().upstreams());
+
+    resume(claim);
+
+    assertThat(room.records.log).contains("completed");
+    assertThat(room.servers.log).noneMatch(what -> what.matches("(restore|unfence|cut) .*"));
+  }
+
+  /** Nothing can be published in its term any more. */
+  @Test
+  void oneOfAnEarlierTermEndsAndTouchesNoServer() throws InterruptedException {
+    resume(inTerm(room.seen.cluster().term() - 1, room.claim()));
+
+    assertThat(room.records.log).contains("abandoned");
+    assertThat(room.servers.log).isEmpty();
+  }
+
+  private static Claim inTerm(long term, Claim claim) {
+    return new Claim(claim.id(), claim.incident(), term, claim.electorate(), claim.token());
   }
 
   /** Gamma was to be promoted and is gone for good; somebody promoted beta by hand. */

@@ -68,6 +68,11 @@ public abstract class LedCluster extends OneCluster {
         .claim(id, new UUID(0, 8), electorate, decision(Outcome.SWITCH_OVER), lease.token());
   }
 
+  public void complete(Claim claim) throws LedgerException {
+    ledger().publish(claim, heir, true);
+    ledger().completed(claim);
+  }
+
   public Decision decision(Outcome outcome) {
     return new Decision(
         "a-rule", outcome, "because", heir.id(), List.of(), null, List.of(), List.of(), List.of());

@@ -153,6 +153,9 @@ public final class JdbcLedger implements Records {
           where id = ? and state = 'RUNNING' and exists (select from held)
           """;
 
+  /** One whose publication the control database has lost meanwhile is carried on instead. */
+  private static final String COMPLETE = END + "and new_primary is not null";
+
   private static final String ENDED = "the failover was ended by another";
 
   private final LeasedStatements statements;
@@ -181,7 +184,7 @@ public final class JdbcLedger implements Records {
       ThreadFactory threads) {
     this.recovered = recovered;
     this.statements = new LeasedStatements(database, holder);
-    this.redo = new FailoverRedo(statements);
+    this.redo = new FailoverRedo(statements, observer);
     this.steps = new StepRows(statements, redo, sealer, observer, threads);
     this.upstreams = new UpstreamRows(database, sealer);
     this.rows = new FailoverRows(statements, inventory);
@@ -369,6 +372,7 @@ public final class JdbcLedger implements Records {
 
   @Override
   public Progress progress(Claim claim) throws LedgerException {
+    redo.again(claim).forEach(this::takeOver);
     return steps.progress(claim);
   }
 
@@ -376,6 +380,7 @@ public final class JdbcLedger implements Records {
   public void publish(Claim claim, Node primary, boolean nothingLost) throws LedgerException {
     UUID node = primary.id().value();
     record(claim, "this term has a later one by now", PUBLISH, node, nothingLost, claim.id(), node);
+    redo.published(claim, primary.id());
     inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
 
@@ -386,12 +391,15 @@ public final class JdbcLedger implements Records {
 
   @Override
   public void completed(Claim claim) throws LedgerException {
-    record(claim, ENDED, END, "COMPLETED", null, claim.id());
+    String otherwise = ENDED + ", or the record of its new primary is lost";
+    record(claim, otherwise, COMPLETE, "COMPLETED", null, claim.id());
+    redo.ended(claim);
   }
 
   @Override
   public void abandoned(Claim claim, String reason) throws LedgerException {
     record(claim, ENDED, END, "ABANDONED", reason, claim.id());
+    redo.ended(claim);
   }
 
   private void record(Claim claim, String otherwise, String sql, @Nullable Object... values)
@@ -402,13 +410,18 @@ public final class JdbcLedger implements Records {
 
   @Override
   public List<Claim> running(long token) throws LedgerException {
-    for (Claim again : redo.again(token)) {
-      inventory
-          .cluster(again.electorate().cluster().id())
-          .filter(known -> known.term() >= again.term())
-          .ifPresent(recovered);
-    }
+    redo.again(token).forEach(this::takeOver);
     return rows.running(token);
+  }
+
+  /** Within a term the inventory may have gone back to the old primary with the database. */
+  private void takeOver(FailoverRedo.Redone again) {
+    ClusterId cluster = again.claim().electorate().cluster().id();
+    long term = again.claim().term();
+    if (again.published() != null) {
+      inventory.published(cluster, term, again.published());
+    }
+    inventory.cluster(cluster).filter(known -> known.term() >= term).ifPresent(recovered);
   }
 
   @Override
@@ -469,6 +482,7 @@ public final class JdbcLedger implements Records {
         "", none, none, none, false, null, null, null, null, none, "");
     steps.rehearse(token, nobody);
     statements.update(PUBLISH, token, nobody, false, nobody, nobody);
+    statements.update(COMPLETE, token, "COMPLETED", null, nobody);
     statements.update(END, token, "ABANDONED", null, nobody);
   }
 }

@@ -105,7 +105,7 @@ final class StepRows {
         new FutureTask<>(() -> {
           String otherwise = "the steps may not be taken by this observer any more";
           statements.batch(INTEND, claim.token(), rows, otherwise);
-          rows.forEach(row -> redo.went(claim, INTEND, row));
+          rows.forEach(row -> redo.intended(claim, INTEND, row));
           return true;
         });
     threads.newThread(recording).start();

@@ -118,6 +118,7 @@ final class JdbcLedgerIT extends TwoObservers {
     titles.read();
     assertThat(titles.of(new ClusterId(CLUSTER)).acting()).isTrue();
 
+    ledger(first).publish(claim, heir, true);
     ledger(first).completed(claim);
     titles.read();
     assertThat(titles.of(new ClusterId(CLUSTER)).acting()).isFalse();

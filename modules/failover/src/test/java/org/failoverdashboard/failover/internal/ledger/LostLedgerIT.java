@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.plan.Claim;
 import org.failoverdashboard.core.plan.LedgerException;
+import org.failoverdashboard.core.plan.Progress;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
+import org.failoverdashboard.lab.fixture.FixedInventory;
 import org.failoverdashboard.lab.fixture.PlainSealer;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
+import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
 /** The control database has lost a term or a failover, which is recorded again. */
@@ -103,6 +110,119 @@ final class LostLedgerIT extends TwoObservers {
     assertThat(ledger.leftovers()).extracting(Leftover::node).containsExactly(old.id());
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
         .isEqualTo(1);
+  }
+
+  /** The inventory has read meanwhile that the old primary is published in that term. */
+  @Test
+  void anEndThatAloneIsLostIsRecordedAgain() throws LedgerException, SQLException {
+    List<NodeId> published = new ArrayList<>();
+    JdbcLedger ledger =
+        ledger(
+            first,
+            new FixedInventory(cluster().in(1, old.id())) {
+              @Override
+              public void published(ClusterId cluster, long term, NodeId primary) {
+                published.add(primary);
+              }
+            });
+    Claim claim = claim(ledger, first);
+    ledger.publish(claim, heir, true);
+    ledger.completed(claim);
+    loseAllButTheClaim();
+    published.clear();
+
+    assertThat(ledger.running(first.token())).isEmpty();
+
+    assertThat(ledger.leftovers()).extracting(Leftover::node).containsExactly(old.id());
+    assertThat(published).containsExactly(heir.id());
+    assertThat(recovered).hasSize(1);
+  }
+
+  @Test
+  void whoGoesOnWithItReadsTheStepsThatWereLost() throws LedgerException, SQLException {
+    JdbcLedger ledger = ledger(first, new FixedInventory(cluster().in(1, old.id())));
+    Claim claim = claim(ledger, first);
+    ledger.intendCut(claim, Map.of(heir, "host=old"));
+    ledger.intend(claim, Map.of(Step.PROMOTE, List.of(spare)));
+    ledger.intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
+    ledger.intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
+    Progress before = ledger.progress(claim);
+    assertThat(recovered).as("while nothing is lost").isEmpty();
+    loseAllButTheClaim();
+
+    assertThat(ledger.progress(claim)).isEqualTo(before);
+    assertThat(before.promoting()).isEqualTo(heir.id());
+  }
+
+  /** Else the old primary would stay published in its term. */
+  @Test
+  void oneWhosePublicationIsLostIsNotCompleted() throws LedgerException, SQLException {
+    JdbcLedger ledger = ledger(first, new FixedInventory(cluster()));
+    Claim claim = claim(ledger, first);
+    ledger.publish(claim, heir, true);
+    loseAllButTheClaim();
+
+    assertRefused(() -> ledger.completed(claim));
+
+    assertThat(ledger.running(first.token())).hasSize(1);
+  }
+
+  /** That one may have promoted another node. */
+  @Test
+  void whatAnotherObserverWentOnWithIsNotRecordedAgain() throws LedgerException, SQLException {
+    JdbcLedger ledger = ledger(first, new FixedInventory(cluster()));
+    Claim claim = claim(ledger, first);
+    ledger.publish(claim, heir, true);
+    ledger.completed(claim);
+    loseAllButTheClaim();
+    first.release();
+    second.renew();
+    JdbcLedger other = ledger(second, new FixedInventory(cluster()));
+    other.intend(other.running(second.token()).getFirst(), Map.of(Step.PROMOTE, List.of(spare)));
+    second.release();
+    first.renew();
+
+    Claim running = ledger.running(first.token()).getFirst();
+
+    assertThat(ledger.progress(running).promoting()).isEqualTo(spare.id());
+    assertThat(number("select count(new_primary) from failover")).isZero();
+  }
+
+  @Test
+  void whatIsLostWithTheLastRenewalsOfTheLeaseIsRecordedAfterTheNext()
+      throws LedgerException, SQLException {
+    JdbcLedger ledger = ledger(first);
+    claim(ledger, first);
+    control.execute(
+        "delete from failover",
+        "update cluster set term = 0",
+        "update lease set expires_at = clock_timestamp()");
+    ledger.running(first.token());
+    assertThat(number("select count(*) from failover")).isZero();
+
+    first.renew();
+    ledger.running(first.token());
+
+    assertThat(number("select count(*) from failover")).isEqualTo(1);
+  }
+
+  /** People read it on the page of the incident. */
+  @Test
+  void whyStepsCannotBeRecordedIsToldWithoutTheStatement() throws LedgerException {
+    JdbcLedger ledger = ledger(first);
+    Claim claim = claim(ledger, first);
+    database.setOptions("-c default_transaction_read_only=on");
+
+    assertThatThrownBy(() -> ledger.intendCut(claim, Map.of(heir, "host=old")))
+        .hasMessage(
+            "the control database: ERROR: cannot execute INSERT in a read-only transaction");
+  }
+
+  private void loseAllButTheClaim() throws SQLException {
+    control.execute(
+        "delete from failover_step",
+        "update failover set state = 'RUNNING', ended_at = null, new_primary = null",
+        "update cluster set primary_node = '" + old.id() + "'");
   }
 
   @Test

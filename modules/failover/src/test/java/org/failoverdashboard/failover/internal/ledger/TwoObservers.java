@@ -63,11 +63,15 @@ abstract class TwoObservers extends OneCluster {
   }
 
   JdbcLedger ledger(Lease lease) {
+    return ledger(lease, new FixedInventory());
+  }
+
+  JdbcLedger ledger(Lease lease, FixedInventory inventory) {
     return new JdbcLedger(
         database,
         lease.holder(),
         new PlainSealer(),
-        new FixedInventory(),
+        inventory,
         lease.holder(),
         recovered::add,
         Thread.ofVirtual().factory());

@@ -121,7 +121,7 @@ class AppointmentsIT extends LedCluster {
     appointments.tend();
     UUID again = ledger().ordered().getFirst().id();
     assertThat(appointments.appointment(id).orElseThrow().operation()).isEqualTo(again);
-    ledger().completed(claim(again));
+    complete(claim(again));
     appointments.tend();
     assertThat(state(appointments, id)).as("carried out once").isEqualTo(Appointment.State.KEPT);
   }

@@ -98,7 +98,7 @@ class DrillsIT extends LedCluster {
   private UUID drill(@Nullable String key) throws LedgerException {
     Request request = new Request("orders", Kind.DRILL, "heir", List.of(), "to see it");
     UUID id = orders().place(request, ADMIN, key);
-    ledger().completed(claim(id));
+    complete(claim(id));
     return id;
   }
 

@@ -144,7 +144,7 @@ class OperationsIT extends LedCluster {
   @Test
   void anOrderIsNotCarriedOutTwice() throws LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    ledger().completed(claim(id));
+    complete(claim(id));
 
     assertThatThrownBy(() -> claim(id)).isInstanceOf(LedgerException.class);
     assertThat(ledger().ordered()).isEmpty();
@@ -306,7 +306,7 @@ class OperationsIT extends LedCluster {
   void aSwitchoverToWhomSomebodyNamedOutlastsAFailover() throws LedgerException {
     Claim failover = claim(new UUID(0, 9));
     UUID there = orders().place(switchover("heir", "maintenance"), ADMIN, null);
-    ledger().completed(failover);
+    complete(failover);
 
     assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(there);
   }
