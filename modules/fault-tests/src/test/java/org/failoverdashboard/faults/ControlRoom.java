@@ -11,7 +11,9 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.failoverdashboard.embedded.PostgresServer;
+import org.failoverdashboard.faults.Hold.Moment;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.ControlPostgres;
 import org.failoverdashboard.lab.fixture.SqlClient;
@@ -21,6 +23,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The real control database, migrated; asked and changed behind all proxies. */
 final class ControlRoom implements AutoCloseable {
+  /** What takes each record of a failover back; given the term and the primary before it. */
+  private static final Map<Moment, String> UNDOINGS =
+      Map.of(
+          Moment.CLAIM,
+          "delete from failover where term > %1$d; update cluster set term = %1$d",
+          Moment.CUT,
+          "delete from failover_step using failover where id = failover_id and term > %1$d",
+          Moment.PROMOTE,
+          """
+          delete from failover_step using failover
+          where id = failover_id and term > %1$d and step in ('PROMOTE', 'REPOINT', 'PROVE')
+          """,
+          Moment.PUBLISH,
+          """
+          update failover set new_primary = null, nothing_lost = false where term > %1$d;
+          update cluster set primary_node = '%2$s'
+          """,
+          Moment.COMPLETE,
+          "update failover set state = 'RUNNING', ended_at = null where term > %1$d");
+
   private final ControlPostgres control;
 
   ControlRoom(Path directory) {
@@ -52,13 +74,20 @@ final class ControlRoom implements AutoCloseable {
     publish(cluster, nodes.getFirst().name());
   }
 
-  /** It is replicated asynchronously, and fails over. */
-  void forgetFailoversSince(Replaced before) {
-    execute("delete from failover where term > ?", before.term());
-    execute(
-        "update cluster set term = ?, primary_node = ?",
-        before.term(),
-        id(before.primary().name()));
+  /**
+   * It is replicated asynchronously, and fails over: what was recorded of the failover from that
+   * moment on is gone. A standby lacks the end of the WAL and nothing else, so that all goes in one
+   * transaction; the lock of the lease keeps the observers' records out of it.
+   */
+  void forgetFrom(Moment lost, Replaced before) {
+    List<String> undoings =
+        UNDOINGS.entrySet().stream()
+            .filter(undoing -> undoing.getKey().compareTo(lost) >= 0)
+            .map(
+                undoing -> undoing.getValue().formatted(before.term(), id(before.primary().name())))
+            .toList();
+    new SqlClient(this::connect)
+        .execute("begin", "select from lease for update", String.join(";", undoings), "commit");
   }
 
   private void declare(String cluster, LabNode node, int priority) {
@@ -113,7 +142,7 @@ final class ControlRoom implements AutoCloseable {
   }
 
   /** Whether the newest failover has that step. */
-  boolean recorded(Hold.Moment step) {
+  boolean recorded(Moment step) {
     return !texts(
             "select 'so' from failover_step where step = ?"
                 + " and failover_id = (select id from failover order by term desc limit 1)",

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The control database is replicated asynchronously, and fails over in the middle of a failover:
- * what was recorded of that is gone, while the leader lives.
+ * The control database is replicated asynchronously, and fails over in the middle of a failover or
+ * right after it: what was recorded of that is gone, all of it or its end.
  */
 @Timeout(240)
 @Tag("slow")
@@ -35,20 +35,26 @@ class LostRecordsIT extends OwnLab {
       loseRecords(hold, before);
     }
 
-    LabNode fresh = lab.awaitFailoverFrom(before.primary());
-    lab.awaitWrite();
-    assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
-    lab.await(
-        "the other standby streams",
-        () ->
-            lab.standbys().stream()
-                .filter(node -> node.server().isRunning())
-                .allMatch(node -> node.streamsFrom(fresh)));
+    assertFinished(before);
+  }
+
+  /** One that stayed recorded as running would keep the next one from being claimed. */
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "COMPLETE"})
+  void aFailoverThatHasEndedAndOfWhichTheLastRecordsAreLostEndsAgain(Moment lost) {
+    Replaced before = Replaced.from(lab);
+    before.primary().server().killHost();
+    LabNode fresh = before.assertOnce();
+
+    lab.room.forgetFrom(lost, before);
+
+    assertThat(before.assertOnce()).isEqualTo(fresh);
   }
 
   /** Nobody else knows that the standbys were cut, nor what they streamed from. */
-  @Test
-  void whereTheLeaderIsLostAsWellTheStandbysBearWitnessAgain() {
+  @ParameterizedTest
+  @EnumSource(names = {"CLAIM", "CUT"})
+  void whereTheLeaderIsLostAsWellTheStandbysBearWitnessAgain(Moment lost) {
     Replaced before = Replaced.from(lab);
     lab.await(
         "it is kept what the standbys stream from",
@@ -56,11 +62,25 @@ class LostRecordsIT extends OwnLab {
     try (Succession succession = Succession.at(lab, Moment.PROMOTE)) {
       before.primary().server().killHost();
 
-      succession.dieWithTheRecordsSince(before);
+      succession.dieWithTheRecordsFrom(lost, before);
 
       LabNode fresh = lab.awaitFailoverFrom(before.primary());
       lab.awaitWrite();
       assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
+    }
+  }
+
+  /** Whoever leads then finds a primary that no record names. */
+  @ParameterizedTest
+  @EnumSource(names = {"CUT", "PROMOTE"})
+  void whereTheLeaderIsLostAfterThePromotionNobodyElseIsPromoted(Moment lost) {
+    Replaced before = Replaced.from(lab);
+    try (Succession succession = Succession.at(lab, Moment.COMPLETE)) {
+      before.primary().server().killHost();
+
+      succession.dieWithTheRecordsFrom(lost, before);
+
+      assertFinished(before);
     }
   }
 
@@ -84,9 +104,21 @@ class LostRecordsIT extends OwnLab {
     before.assertNever();
   }
 
+  private void assertFinished(Replaced before) {
+    LabNode fresh = lab.awaitFailoverFrom(before.primary());
+    lab.awaitWrite();
+    assertThat(lab.timeline(fresh)).as("promoted once").isEqualTo(before.timeline() + 1);
+    lab.await(
+        "the other standby streams",
+        () ->
+            lab.standbys().stream()
+                .filter(node -> node.server().isRunning())
+                .allMatch(node -> node.streamsFrom(fresh)));
+  }
+
   private void loseRecords(Hold hold, Replaced before) {
     lab.await("it is about to record", hold::reached);
     hold.letNothingBeRecorded();
-    lab.room.forgetFailoversSince(before);
+    lab.room.forgetFrom(Moment.CLAIM, before);
   }
 }

@@ -1,32 +1,64 @@
 package org.failoverdashboard.faults;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tests of the class have a lab to themselves. After each test it is mended and judged. */
+/**
+ * The tests of the class have a lab to themselves. After each test it is mended and judged; one
+ * that cannot be mended is replaced, so that the next test does not fail for it.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OwnLab {
   FaultLab lab;
+  private Path directory;
+  private int started;
+  private boolean open;
 
   abstract FaultLab.Plan plan();
 
   @BeforeAll
-  void start(@TempDir Path directory) throws SQLException {
-    lab = plan().start(directory);
+  void start(@TempDir Path directory) throws IOException, SQLException {
+    this.directory = directory;
+    startLab();
+  }
+
+  @BeforeEach
+  void replaceWhatBroke() throws IOException, SQLException {
+    if (!open) {
+      startLab();
+    }
+  }
+
+  private void startLab() throws IOException, SQLException {
+    lab = plan().start(Files.createDirectories(directory.resolve(String.valueOf(++started))));
+    open = true;
   }
 
   @AfterEach
   void settle() throws SQLException {
-    lab.settle();
+    try {
+      if (open) {
+        lab.settle();
+      }
+    } catch (SQLException | RuntimeException | AssertionError broken) {
+      stop();
+      throw broken;
+    }
   }
 
   @AfterAll
   void stop() {
-    lab.close();
+    if (open) {
+      open = false;
+      lab.close();
+    }
   }
 }

@@ -61,12 +61,12 @@ final class Succession implements AutoCloseable {
     hold.letNothingBeRecorded();
   }
 
-  /** The leader dies before the record, and the control database loses what was recorded before. */
-  void dieWithTheRecordsSince(Replaced before) {
+  /** The leader dies before the record, and the control database loses its last ones. */
+  void dieWithTheRecordsFrom(Moment lost, Replaced before) {
     awaitTheMoment();
     leader.kill();
     hold.letNothingBeRecorded();
-    lab.room.forgetFailoversSince(before);
+    lab.room.forgetFrom(lost, before);
     inherit();
   }
 
