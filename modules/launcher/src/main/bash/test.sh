@@ -31,6 +31,7 @@ summary() {
     }
     /<testcase / { test = attribute("classname") "." attribute("name") }
     /^ *<(failure|error)[ >]/ { broken[++breaks] = test " (" FILENAME ")" message() }
+    /^ *<(rerunFailure|rerunError)[ >]/ { broken[breaks] = broken[breaks] "\n  and when run again:" message() }
     /^ *<(flakyFailure|flakyError)[ >]/ && !(test in unsteady) { unsteady[test] = " (" module ")" message(); again[module]++ }
     END {
       printf "\n%-15s %6s %7s %8s %6s %8s\n", "MODULE", "TESTS", "FAILED", "SKIPPED", "AGAIN", "SECONDS"

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,32 @@ class CheckoutTest {
     assertThat(status("sh", Files.copy(script, release.resolve("failover"))))
         .contains("-Dfailover.repository=" + release.getParent())
         .endsWith("in C.UTF-8\n");
+  }
+
+  /** The first failure may be no more than what the test before it left behind. */
+  @Test
+  void ofATestThatFailedTwiceTheSummaryTellsBothFailures() throws Exception {
+    Path started = Files.setLastModifiedTime(checkout.resolve("pom.xml"), FileTime.fromMillis(0));
+    Files.writeString(
+        Files.createDirectories(checkout.resolve("webapp/target/failsafe-reports"))
+            .resolve("TEST-SomeIT.xml"),
+        """
+        <testsuite name="SomeIT" time="1" tests="1" errors="1" skipped="0" failures="0">
+          <testcase name="it" classname="SomeIT">
+            <error message="refused" type="Error"/>
+            <rerunFailure message="not in time" type="AssertionError"/>
+          </testcase>
+        </testsuite>
+        """);
+    String script = "REPO=$PWD; . " + SCRIPTS.resolve("test.sh") + "; summary \"$0\"";
+
+    Process summary =
+        new ProcessBuilder("bash", "-c", script, started.toString())
+            .directory(checkout.toFile())
+            .start();
+
+    assertThat(new String(summary.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+        .endsWith("    refused\n  and when run again:\n    not in time\n");
   }
 
   @Test
