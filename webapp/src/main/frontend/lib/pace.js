@@ -21,7 +21,8 @@ export class Pace {
   due(state, now, here) {
     const second = Math.floor(now / 1000);
     if (second <= this.#second || state === this.#state) return null;
-    const gap = this.#second > 0 && here - this.#taken > GAP_MS;
+    // A busy browser takes in old messages all through a gap: then only the server's clock shows it.
+    const gap = this.#second > 0 && Math.max(here - this.#taken, (second - this.#second) * 1000) > GAP_MS;
     this.#second = second;
     this.#taken = here;
     this.#state = state;

@@ -46,6 +46,8 @@ const pace = new Pace();
 let declared = null;
 /** The epoch in which that was asked for; null to ask again. */
 let declaredIn = null;
+/** The timer of the next question for samples. */
+let filling;
 let pointed = false;
 let fleet = [];
 
@@ -129,7 +131,16 @@ function sample(cluster, state, now) {
 
 /** Charts go on with what the server kept of the time before; without it they begin now, or have a gap. */
 function catchUp() {
-  ask(`/clusters/${encodeURIComponent(name)}/samples`).then((kept) => charts.fill(kept), () => {});
+  fill(`/clusters/${encodeURIComponent(name)}/samples`, (kept) => kept);
+}
+
+/** Asks until the program can answer: it may have only just come back. */
+function fill(address, samples) {
+  ask(address).then((answer) => charts.fill(samples(answer)), ({ status }) => {
+    if (status !== 0 && status !== 429 && status < 500) return;
+    clearTimeout(filling);
+    filling = setTimeout(() => fill(address, samples), AGAIN_MS);
+  });
 }
 
 start({ draw });
@@ -164,5 +175,5 @@ function now() {
 function before() {
   const from = new Date(then.ms - TEN_MINUTES_MS).toISOString();
   const to = new Date(then.ms).toISOString();
-  ask(`/clusters/${encodeURIComponent(name)}/playback?from=${from}&to=${to}`).then((played) => charts.fill(samplesOf(played)), () => {});
+  fill(`/clusters/${encodeURIComponent(name)}/playback?from=${from}&to=${to}`, samplesOf);
 }

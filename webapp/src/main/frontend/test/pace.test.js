@@ -30,3 +30,9 @@ test("what was missed and is told again, each with the time at which it was new,
     { missed: false },
   ]);
 });
+
+test("a gap is one too where the last messages before it were taken in late", () => {
+  const pace = new Pace();
+  pace.due({}, 10_000, 14_500);
+  assert.deepEqual([17_000, 18_000].map((now) => pace.due({}, now, now)), [null, { missed: true }]);
+});

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.LoadState;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -264,6 +265,18 @@ final class DashboardIT extends OneReaderOfFaults {
     page.waitForResponse(
         answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
         () -> page.context().setOffline(false));
+    assertThat(reader.errors()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void chartsAskAgainWhereTheirQuestionWasNotAnswered() {
+    page.route("**/clusters/orders/samples", Route::abort, new Page.RouteOptions().setTimes(1));
+
+    page.waitForResponse(
+        answer -> answer.url().endsWith("/clusters/orders/samples") && answer.ok(),
+        () -> reader.signIn("/clusters/orders"));
+
     assertThat(reader.errors()).isEmpty();
   }
 
