@@ -372,7 +372,7 @@ public final class JdbcLedger implements Records {
 
   @Override
   public Progress progress(Claim claim) throws LedgerException {
-    redo.again(claim).forEach(this::takeOver);
+    redo.again(claim).forEach(this::recordedAgain);
     return steps.progress(claim);
   }
 
@@ -410,12 +410,12 @@ public final class JdbcLedger implements Records {
 
   @Override
   public List<Claim> running(long token) throws LedgerException {
-    redo.again(token).forEach(this::takeOver);
+    redo.again(token).forEach(this::recordedAgain);
     return rows.running(token);
   }
 
   /** Within a term the inventory may have gone back to the old primary with the database. */
-  private void takeOver(FailoverRedo.Redone again) {
+  private void recordedAgain(FailoverRedo.Redone again) {
     ClusterId cluster = again.claim().electorate().cluster().id();
     long term = again.claim().term();
     if (again.published() != null) {
