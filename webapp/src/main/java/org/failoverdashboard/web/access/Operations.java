@@ -19,8 +19,9 @@ import org.failoverdashboard.web.access.AccessRule.Reach;
 import org.failoverdashboard.web.access.AccessRule.Way;
 
 /**
- * Who may do what, on every way in. What has no row here is allowed to nobody; a test finds
- * whatever has none, and writes docs/access.md from the table.
+ * The permission table: the roles that may use each REST operation, page, form action and
+ * WebSocket. Anything without a row is denied. Tests find missing rows and generate the table in
+ * docs/access.md.
  */
 public final class Operations {
   static final Set<Role> SEE = Set.of(VIEWER, OPERATOR, ADMIN, AUDITOR);
@@ -33,8 +34,8 @@ public final class Operations {
   private static final String ANYTHING_BELOW = "/**";
 
   /**
-   * Whoever declares a server says where the program connects to, and which of its secrets it sends
-   * there: that is never a matter of one cluster alone.
+   * Operations that declare a server. They decide where Failover Dashboard connects and which
+   * secrets it sends there, so a role on one cluster is not enough.
    */
   private static final Set<String> OF_SERVERS =
       Set.of("PUT /clusters/{}", "POST /clusters/{}/nodes", "PUT /clusters/{}/nodes/{}");
@@ -49,7 +50,7 @@ public final class Operations {
           "nodePage.ask",
           "nodePage.delete");
 
-  /** What is answered with the part that somebody may see. */
+  /** Operations whose response is filtered to the clusters that the caller may see. */
   private static final Set<String> PARTS =
       Set.of(
           "GET /status",
@@ -329,7 +330,7 @@ public final class Operations {
     }
   }
 
-  /** A form's action is about the cluster of the page that it stands on. */
+  /** A form action applies to the cluster of its page. */
   private static Reach reach(Way way, String name) {
     boolean ofCluster =
         switch (way) {
@@ -355,7 +356,7 @@ public final class Operations {
   }
 
   /**
-   * @param expression without its signs: {@code nodePage.save}
+   * @param expression the method expression without delimiters: {@code nodePage.save}
    */
   public static Optional<AccessRule> action(String expression) {
     return named(ACTION, expression);
@@ -365,7 +366,7 @@ public final class Operations {
     return named(WEBSOCKET, path);
   }
 
-  /** The page of that address; a row without a part that varies goes before one with. */
+  /** Returns the rule for a page path. An exact match takes precedence over a template. */
   public static Optional<AccessRule> page(String path) {
     Optional<AccessRule> exact = named(PAGE, path);
     return exact.isPresent()
@@ -373,7 +374,7 @@ public final class Operations {
         : ALL.stream().filter(row -> row.way() == PAGE && matches(row.name(), path)).findFirst();
   }
 
-  /** What stands for the cluster in the address of a page; empty where it is about none. */
+  /** Returns the cluster name in a page path, or empty if the page is not about one cluster. */
   static Optional<String> cluster(AccessRule page, String path) {
     if (page.reach() != Reach.CLUSTER) {
       return Optional.empty();

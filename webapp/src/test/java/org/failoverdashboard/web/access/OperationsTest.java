@@ -26,18 +26,18 @@ import org.failoverdashboard.web.live.LiveAddress;
 import org.failoverdashboard.web.live.LiveEndpoint;
 import org.junit.jupiter.api.Test;
 
-/** Whatever can be asked of the program has a row in the table, and no row is about nothing. */
+/** Every entry point has a row in the permission table, and every row has an entry point. */
 final class OperationsTest {
-  /** Whatever names a method that a form calls, in whatever quotes. */
+  /** Matches the method expressions that a form calls. */
   private static final Pattern ACTION =
       Pattern.compile("(?i)(?:action|listener|method)\\s*=\\s*[\"'][#$]\\{([^}]*)}[\"']");
 
-  /** Would call, or take over, something else than what a button names. */
+  /** Tags that would call a method other than a button's action. */
   private static final Pattern UNGUARDED =
       Pattern.compile(
           "<(?:f|p):(?:ajax|event|viewAction|actionListener|valueChangeListener|poll)\\b");
 
-  /** Where anybody may come: see web.xml, which opens nothing else. */
+  /** The public paths; web.xml opens no others. */
   private static final List<String> OPEN =
       List.of(
           "/lb/",
@@ -46,7 +46,7 @@ final class OperationsTest {
           "/oidc/callback",
           "/oidc/back-channel-logout");
 
-  /** Reached by the container alone, where an answer failed; asked for, it is unknown. */
+  /** The error page. Only the container dispatches to it; a direct request is denied. */
   private static final String AFTER_ERRORS = "/failed";
 
   private static final String SIGN_IN = "signInPage.enter";
@@ -88,9 +88,9 @@ final class OperationsTest {
     assertThat(names(Way.ACTION)).isEqualTo(actions);
   }
 
-  /** The gate knows what buttons call; what Faces calls otherwise it is not asked about. */
+  /** Only button actions are authorized, so pages must not call methods in any other way. */
   @Test
-  void nothingElseThanButtonsCallsAnything() throws IOException {
+  void onlyButtonsCallMethods() throws IOException {
     assertThat(pages()).hasSizeGreaterThan(20).noneMatch(page -> UNGUARDED.matcher(page).find());
   }
 
@@ -118,7 +118,7 @@ final class OperationsTest {
         .allMatch(pattern -> Operations.page(pattern.replace("/*", "")).isPresent());
   }
 
-  /** Whoever adds another one has to say here where it is. */
+  /** A new endpoint must be added here. */
   @Test
   void theOneWebSocketHasARow() {
     assertThat(classes(type -> type.isAssignableTo(Endpoint.class)))
@@ -132,7 +132,7 @@ final class OperationsTest {
   }
 
   @Test
-  void nothingElseIsKnown() {
+  void unlistedEntryPointsHaveNoRule() {
     assertThat(Operations.page(AFTER_ERRORS)).isEmpty();
     assertThat(Operations.page("/inventory-node.xhtml")).isEmpty();
     assertThat(Operations.page("/clusters/orders/more")).isEmpty();
@@ -145,7 +145,7 @@ final class OperationsTest {
   }
 
   @Test
-  void whatStandsInAnAddressForTheClusterIsFound() {
+  void findsTheClusterNameInAPagePath() {
     assertThat(cluster("/clusters/orders")).isEqualTo("orders");
     assertThat(cluster("/inventory/clusters/orders/nodes/new")).isEqualTo("orders");
     assertThat(cluster("/inventory/clusters/new")).isEqualTo("");
