@@ -1,4 +1,4 @@
-// The cookie signs the requests that are tried out; the header says that no other site sent them.
+// The session cookie authenticates "Try it out" requests. The header passes the CSRF check.
 SwaggerUIBundle({
   url: "../../openapi?format=json",
   dom_id: "#api",

@@ -5,7 +5,7 @@
          version="6.1">
   <display-name>Failover Dashboard</display-name>
 
-  <!-- Everything needs an identity ... -->
+  <!-- Every path requires authentication ... -->
   <security-constraint>
     <web-resource-collection>
       <web-resource-name>everything</web-resource-name>
@@ -15,7 +15,7 @@
       <role-name>signed-in</role-name>
     </auth-constraint>
   </security-constraint>
-  <!-- ... but what load balancers ask, the public keys of tokens, and what it takes to show the page where one signs in. -->
+  <!-- ... except load balancer checks, the public token keys, and the sign-in page with its resources. -->
   <security-constraint>
     <web-resource-collection>
       <web-resource-name>load balancers</web-resource-name>
@@ -83,12 +83,12 @@
     <welcome-file>index.xhtml</welcome-file>
   </welcome-file-list>
 
-  <!-- What nobody has answered, and what people may have mistyped. -->
+  <!-- Unknown paths. -->
   <error-page>
     <error-code>404</error-code>
     <location>/missing.xhtml</location>
   </error-page>
-  <!-- What failed before anybody here saw it: the server's own page shows its inside. -->
+  <!-- Replaces Liberty's default error page, which exposes internal details. -->
   <error-page>
     <location>/failed</location>
   </error-page>
@@ -102,7 +102,7 @@
     <param-name>jakarta.faces.STATE_SAVING_METHOD</param-name>
     <param-value>client</param-value>
   </context-param>
-  <!-- Nothing is handed from page to page, so nobody needs a session. -->
+  <!-- No state is passed between pages, so no HTTP session is needed. -->
   <context-param>
     <param-name>org.apache.myfaces.FLASH_SCOPE_DISABLED</param-name>
     <param-value>true</param-value>

@@ -10,14 +10,14 @@ import java.io.IOException;
 import org.failoverdashboard.access.api.People;
 import org.failoverdashboard.web.page.Subjects.Subject;
 
-/** The addresses of the pages about people, keys and oneself. */
+/** Routes the URLs of the user, API key and account pages to their views. */
 @WebServlet(urlPatterns = {"/access/*", "/account"})
 public class AccessAddresses extends HttpServlet {
   private static final long serialVersionUID = 1;
   private static final String PEOPLE = "/people/";
 
   private static final Subject NOTHING =
-      Subject.missing("There is no such page about people and keys", Subjects.MISTYPED);
+      Subject.missing("Access page not found", Subjects.MISTYPED);
 
   @Inject private transient People people;
 
@@ -53,6 +53,6 @@ public class AccessAddresses extends HttpServlet {
     }
     return people.find(name).isPresent()
         ? Subject.of("/access-person.xhtml", name)
-        : Subject.missing("There is nobody called " + name, Subjects.MISTYPED);
+        : Subject.missing("There is no user called " + name, Subjects.MISTYPED);
   }
 }

@@ -17,11 +17,11 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Holders;
 import org.jspecify.annotations.Nullable;
 
-/** Keys of programs: what there is, a new one, another secret, an end. */
+/** Backing bean of the page that lists, creates, rotates and revokes API keys. */
 @Named("keysPage")
 @RequestScoped
 public class AccessKeysPage {
-  /** So long a program may take to get its new secret. */
+  /** How long the old secret stays valid after a rotation. */
   private static final Duration OVERLAP = Duration.ofHours(1);
 
   @Inject private ApiKeys keys;
@@ -43,17 +43,17 @@ public class AccessKeysPage {
     return choices;
   }
 
-  /** What was made just now: shown this once. */
+  /** Returns the key created or rotated by this request. Its secret is shown only once. */
   public @Nullable NewApiKey getMade() {
     return made;
   }
 
-  /** When it counts no more, for people. */
+  /** Formats the expiry time of a key. */
   public String ends(ApiKey key) {
     return key.expiresAt().equals(ApiKey.NEVER) ? "never" : words.utc(key.expiresAt());
   }
 
-  /** Whether what was made just now is for a screen on the wall. */
+  /** Returns whether the new key is a wall display key. */
   public boolean isScreen() {
     return made != null && made.key().expiresAt().equals(ApiKey.NEVER);
   }

@@ -19,18 +19,18 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Holders;
 import org.jspecify.annotations.Nullable;
 
-/** Who may do what. */
+/** Backing bean of the user list and the access review. */
 @Named
 @RequestScoped
 public class AccessPage {
-  /** What may be asked for, in words, by the name of the {@link Holders.Deed}. */
+  /** Display labels by the name of the {@link Holders.Deed}. */
   private static final SequencedMap<String, String> DEEDS = new LinkedHashMap<>();
 
   static {
-    DEEDS.put("see", "see it");
-    DEEDS.put("act", "switch over, fail over, pause");
-    DEEDS.put("change", "change what is watched, and who may what");
-    DEEDS.put("audit", "see who did what");
+    DEEDS.put("see", "View");
+    DEEDS.put("act", "Switch over, fail over, pause");
+    DEEDS.put("change", "Manage inventory and access");
+    DEEDS.put("audit", "Read the audit log");
   }
 
   @Inject private People people;
@@ -43,7 +43,7 @@ public class AccessPage {
     return people.all();
   }
 
-  /** What is asked in "who could do this": the deed; empty for nothing. */
+  /** Returns the action selected for the access review, or an empty string. */
   public String getDeed() {
     return parameter("could");
   }
@@ -56,7 +56,7 @@ public class AccessPage {
     return DEEDS.getOrDefault(deed, deed);
   }
 
-  /** On which cluster; empty for the whole installation. */
+  /** Returns the selected cluster, or an empty string for the entire installation. */
   public String getWhere() {
     return parameter("on");
   }
@@ -70,7 +70,7 @@ public class AccessPage {
     return inventory.clusters().stream().map(Cluster::name).sorted().toList();
   }
 
-  /** Who could do what is asked; nobody where nothing is. */
+  /** Returns the users, keys and groups that can perform the selected action. */
   public List<Holders.Holder> getHolders() {
     return Stream.of(Holders.Deed.values())
         .filter(deed -> deed.name().toLowerCase(Locale.ROOT).equals(getDeed()))
@@ -78,31 +78,31 @@ public class AccessPage {
         .toList();
   }
 
-  /** What is wrong with the rights that the configuration gives to groups. */
+  /** Returns warnings about group permissions that refer to unknown clusters. */
   public List<String> getMistakes() {
     return holders.groupsWithoutClusters();
   }
 
-  /** Whether, and how, they may sign in. */
+  /** Describes the status of a user's account. */
   public String state(Person person) {
     if (person.disabled()) {
       return "disabled";
     }
     if (person.configured()) {
-      return "in the configuration";
+      return "defined in the configuration";
     }
     if (person.provider() != null) {
-      return "comes from " + person.provider();
+      return "managed by " + person.provider();
     }
-    return person.mustChange() ? given(person.passwordEndsAt()) : "may sign in";
+    return person.mustChange() ? given(person.passwordEndsAt()) : "active";
   }
 
   private String given(@Nullable Instant ends) {
     if (ends == null) {
-      return "has to change the password";
+      return "must change password";
     }
     return time.now().isBefore(ends)
-        ? "has to change the password by " + words.utc(ends)
-        : "the given password has expired: give another one";
+        ? "must change password by " + words.utc(ends)
+        : "temporary password expired: set a new one";
   }
 }

@@ -12,7 +12,7 @@ import org.failoverdashboard.access.api.PersonForm;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.Holders;
 
-/** The form of a person, new or known before. */
+/** Backing bean of the form that creates or edits a user. */
 @Named("personPage")
 @RequestScoped
 public class AccessPersonPage {
@@ -41,17 +41,17 @@ public class AccessPersonPage {
     }
   }
 
-  /** Empty for a new one. */
+  /** Returns the username, or an empty string for a new user. */
   public String getName() {
     return name;
   }
 
-  /** Stands in the configuration: nothing is changed here. */
+  /** Returns whether the user is defined in the configuration and is therefore read-only. */
   public boolean isConfigured() {
     return configured;
   }
 
-  /** Who vouches for them, and says what they may do; empty for somebody with a password. */
+  /** Returns the user's identity provider, or an empty string for a local user. */
   public String getProvider() {
     return provider;
   }
@@ -79,7 +79,7 @@ public class AccessPersonPage {
 
   public void delete() {
     if (!name.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + name + ", so that nobody is deleted by mistake");
+      form.say("confirm", "must be " + name + " to confirm the deletion");
       return;
     }
     done(() -> people.delete(name, caller.actor()));

@@ -19,7 +19,7 @@ import org.failoverdashboard.web.access.OwnPassword;
 import org.failoverdashboard.web.security.SessionEnd;
 import org.jspecify.annotations.Nullable;
 
-/** What people do about themselves: another password, an end of one or all of their sessions. */
+/** Backing bean of the account page, where users change their password and revoke sessions. */
 @Named
 @RequestScoped
 public class AccountPage {
@@ -35,17 +35,17 @@ public class AccountPage {
   @Inject private Words words;
   private @Nullable List<OwnSession> sessions;
 
-  /** Somebody else chose the password. */
+  /** Returns whether the current password is temporary. */
   public boolean isMustChange() {
     return caller.identity().map(Identity::mustChangePassword).orElse(false);
   }
 
-  /** Its password stands in the configuration. */
+  /** Returns whether the password is set in the configuration. */
   public boolean isConfigured() {
     return people.find(caller.getName()).map(Person::configured).orElse(false);
   }
 
-  /** Who vouches for whoever asks, who then has no password here; empty for one with a password. */
+  /** Returns the caller's identity provider, or an empty string for a local user. */
   public String getProvider() {
     return people.find(caller.getName()).map(Person::provider).orElse("");
   }
@@ -53,7 +53,7 @@ public class AccountPage {
   public void changePassword() {
     String again = secret("again");
     if (!again.equals(secret("password"))) {
-      form.say("again", "is not the same");
+      form.say("again", "does not match the new password");
       return;
     }
     done(
@@ -61,7 +61,7 @@ public class AccountPage {
         SessionEnd.PASSWORD_CHANGED);
   }
 
-  /** The newest hundred that go on; none while the control database does not say. */
+  /** Returns the 100 newest active sessions. */
   public List<OwnSession> getSessions() {
     List<OwnSession> known = sessions;
     if (known == null) {
@@ -71,7 +71,9 @@ public class AccountPage {
     return known;
   }
 
-  /** People's pages open while the control database is away; only this part of them is empty. */
+  /**
+   * Returns no sessions while the control database is unavailable, so that the page still opens.
+   */
   private List<OwnSession> readSessions() {
     try {
       return own.of(caller.human(), null, MOST);
@@ -80,7 +82,7 @@ public class AccountPage {
     }
   }
 
-  /** Those to choose from, each with its id. */
+  /** Returns session ids by display label. */
   public Map<String, String> getChoices() {
     Map<String, String> choices = new LinkedHashMap<>();
     choices.put("Choose a session", "");
@@ -91,12 +93,12 @@ public class AccountPage {
   }
 
   private String label(OwnSession session) {
-    return "%s from %s, begun %s%s"
+    return "%s from %s, started %s%s"
         .formatted(
             Objects.requireNonNullElse(session.browser(), "unknown"),
             Objects.requireNonNullElse(session.address(), "unknown"),
             words.utc(session.begunAt()),
-            session.current() ? ", this one" : "");
+            session.current() ? " (current)" : "");
   }
 
   public void endSession() {
@@ -122,14 +124,16 @@ public class AccountPage {
     done(() -> people.signOutEverywhere(caller.person(), caller.actor()), SessionEnd.EVERYWHERE);
   }
 
-  /** Every session of theirs has ended by that, this one too. */
+  /**
+   * Applies an edit that revokes all sessions of the caller, then redirects to the sign-in page.
+   */
   private void done(Runnable edit, SessionEnd why) {
     if (form.tried(edit)) {
       InventoryPage.go(SIGN_IN + why.query());
     }
   }
 
-  /** As it was typed: blanks count. */
+  /** Returns the field without trimming it, because spaces are significant in passwords. */
   private String secret(String field) {
     return Objects.toString(form.getValues().get(field), "");
   }

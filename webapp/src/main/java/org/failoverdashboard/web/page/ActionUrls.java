@@ -6,8 +6,8 @@ import jakarta.faces.context.FacesContext;
 import jakarta.servlet.RequestDispatcher;
 
 /**
- * Forms are sent to the address that people see, not to the view behind it: so a page keeps its
- * address when something in a form is wrong, and can be loaded again.
+ * Makes forms post to the public URL instead of the view behind it. A page therefore keeps its URL
+ * after a validation error and can be reloaded.
  */
 public class ActionUrls extends ViewHandlerWrapper {
   public ActionUrls(ViewHandler wrapped) {

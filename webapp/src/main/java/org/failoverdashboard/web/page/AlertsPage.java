@@ -25,11 +25,11 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Where alerts are sent: what there is, a new one, a test, an end. */
+/** Backing bean of the forms that manage notification channels and routes. */
 @Named
 @RequestScoped
 public class AlertsPage {
-  /** Of somebody who has one and needs no name for it. */
+  /** Default channel name. */
   private static final String ONLY = "alerts";
 
   @Inject private Channels channels;
@@ -38,7 +38,7 @@ public class AlertsPage {
   private Channels.@Nullable Tried tried;
   private @Nullable String hearers;
 
-  /** None while the control database is away: the page says so on top. */
+  /** Returns no channels while the control database is unavailable. A banner reports the outage. */
   public List<Channel> getChannels() {
     try {
       return channels.all();
@@ -49,7 +49,7 @@ public class AlertsPage {
 
   public Map<String, String> getTypes() {
     Map<String, String> types = new LinkedHashMap<>();
-    types.put("As the address says", "");
+    types.put("Detect from address", "");
     for (ChannelType type : ChannelType.values()) {
       String word = type.name().toLowerCase(Locale.ROOT);
       types.put(word, word);
@@ -64,7 +64,7 @@ public class AlertsPage {
     return choices;
   }
 
-  /** All in their order, as sentences; none while the control database is away. */
+  /** Describes the routes in order. Empty while the control database is unavailable. */
   public List<String> getRoutes() {
     try {
       return channels.routes().stream().map(AlertsPage::told).toList();
@@ -80,27 +80,27 @@ public class AlertsPage {
         "%s: %s"
             .formatted(
                 matching.equals(Scope.ALL) ? "All alerts" : "Alerts" + narrowed(matching),
-                route.channels().isEmpty() ? "nobody" : String.join(", ", route.channels())));
+                route.channels().isEmpty() ? "no channel" : String.join(", ", route.channels())));
     if (route.escalateMinutes() != null) {
       words.add(
-          "after %d min in nobody's hands also %s"
+          "if unacknowledged for %d min, escalate to %s"
               .formatted(route.escalateMinutes(), String.join(", ", route.escalateTo())));
     }
     if (route.repeatMinutes() != null) {
-      words.add("again every %d min".formatted(route.repeatMinutes()));
+      words.add("repeat every %d min".formatted(route.repeatMinutes()));
     }
     if (route.goOn()) {
-      words.add("then the routes below as well");
+      words.add("continue matching later routes");
     }
     return String.join("; ", words);
   }
 
   private static String narrowed(Scope matching) {
     return Stream.of(
-            named(" that are ", matching.severities()),
+            named(" with severity ", matching.severities()),
             named(" of kind ", matching.kinds()),
-            named(" of the cluster ", matching.clusters()),
-            named(" in the region ", matching.regions()),
+            named(" for cluster ", matching.clusters()),
+            named(" in region ", matching.regions()),
             named(" tagged ", matching.tags()),
             named(" about ", matching.subjects()))
         .collect(joining());
@@ -128,7 +128,7 @@ public class AlertsPage {
     return places;
   }
 
-  /** Puts one where its number says, or last. */
+  /** Inserts a route at the given position, or appends it. */
   public void addRoute() {
     form.tried(() -> {
       Route said =
@@ -140,7 +140,7 @@ public class AlertsPage {
               "escalate_minutes",
               "escalate_to");
       if (said.channels().isEmpty()) {
-        throw new InvalidInputException("channels", "are required: the names of one or more");
+        throw new InvalidInputException("channels", "must name at least one channel");
       }
       Scope matching = form.read(Scope.class, "severities", "kinds", "clusters", "regions", "tags");
       Route route =
@@ -181,12 +181,12 @@ public class AlertsPage {
     return place;
   }
 
-  /** What came of the test that was sent just now. */
+  /** Returns the result of the test notification sent by this request. */
   public Channels.@Nullable Tried getTried() {
     return tried;
   }
 
-  /** Who would hear of what was asked for just now, as a sentence. */
+  /** Returns the result of the routing preview as a sentence. */
   public @Nullable String getHearers() {
     return hearers;
   }
@@ -197,10 +197,10 @@ public class AlertsPage {
       List<Hearer> all = channels.hearers(kind, form.text("cluster"));
       hearers =
           all.isEmpty()
-              ? "Nobody would hear of " + kind + "."
-              : "Of "
+              ? "No channel would be notified of " + kind + "."
+              : "Channels notified of "
                   + kind
-                  + " would hear: "
+                  + ": "
                   + all.stream().map(AlertsPage::told).collect(joining(", "))
                   + ".";
     });
@@ -209,8 +209,7 @@ public class AlertsPage {
   private static String told(Hearer hearer) {
     return hearer.afterMinutes() == 0
         ? hearer.channel()
-        : "%s, when it is in nobody's hands for %d min"
-            .formatted(hearer.channel(), hearer.afterMinutes());
+        : "%s (if unacknowledged for %d min)".formatted(hearer.channel(), hearer.afterMinutes());
   }
 
   public void save() {
@@ -221,7 +220,7 @@ public class AlertsPage {
             caller.actor()));
   }
 
-  /** Whoever has one already may mean another, and would lose the first. */
+  /** Uses the default name only while it is free, so that no channel is overwritten by accident. */
   private String named() {
     String name = form.text("name");
     if (name != null) {
@@ -229,7 +228,9 @@ public class AlertsPage {
     }
     if (getChannels().stream().anyMatch(channel -> channel.name().equals(ONLY))) {
       throw new InvalidInputException(
-          "name", "is required: there is a channel alerts; say so to change it, or name a new one");
+          "name",
+          "is required: enter alerts to update the existing channel, or a new name to"
+              + " add one");
     }
     return ONLY;
   }

@@ -23,7 +23,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.audit.AuditFilter;
 import org.jspecify.annotations.Nullable;
 
-/** What people and keys did or tried, with the filters that stand in the address. */
+/** Backing bean of the audit log page. Filters are read from query parameters. */
 @Named
 @RequestScoped
 public class AuditPage {
@@ -68,7 +68,7 @@ public class AuditPage {
       return cursor.isEmpty() ? null : AuditCursor.parse(cursor);
     } catch (IllegalArgumentException e) {
       throw new InvalidInputException(
-          "cursor", "The address is damaged: its cursor came from no page of the audit.");
+          "cursor", "The cursor in the URL is invalid. Search again to start from the first page.");
     }
   }
 
@@ -80,17 +80,17 @@ public class AuditPage {
     }
   }
 
-  /** What stands in the filters. */
+  /** Returns the filter values by name. */
   public Map<String, String> getAsked() {
     return asked;
   }
 
-  /** What is wrong with a filter, by its name. */
+  /** Returns the validation errors by filter name. */
   public Map<String, String> getWrong() {
     return wrong;
   }
 
-  /** Why nothing can be found now, a sentence; empty when it can. */
+  /** Returns why the audit log is unavailable, or an empty string. */
   public String getUnavailable() {
     return unavailable;
   }
@@ -104,7 +104,7 @@ public class AuditPage {
     return !cursor.isEmpty();
   }
 
-  /** The filters as the query of an address; empty without any. */
+  /** Returns the filters as a query string. */
   public String getQuery() {
     return asked.entrySet().stream()
         .filter(filter -> !filter.getValue().isEmpty())
@@ -112,7 +112,7 @@ public class AuditPage {
         .collect(Collectors.joining("&"));
   }
 
-  /** The query of the next page's address; empty on the last page. */
+  /** Returns the query string of the next page, or an empty string on the last page. */
   public String getOlder() {
     return next.isEmpty() ? "" : (getQuery().isEmpty() ? "" : getQuery() + "&") + "cursor=" + next;
   }

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.primefaces.context.PrimeFacesContext;
 
 /**
- * What stands in the fields of the form that was sent, by the names that REST and YAML use too; so
- * a form is read, checked and refused exactly as they are. What is wrong is said beside its field.
+ * Holds the submitted form values and reports validation errors next to their fields. Field names
+ * match REST and YAML, so all three share the same validation.
  */
-@Named
+@Named("form")
 @RequestScoped
 public class Form {
   private static final String ID = "form:";
@@ -36,7 +36,7 @@ public class Form {
   private static final JsonMapper FIELDS =
       JsonMapper.builder().propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
 
-  /** Written with commas. */
+  /** Fields that hold comma-separated lists. */
   private static final Set<String> LISTS =
       Set.of(
           "region_order",
@@ -58,14 +58,12 @@ public class Form {
     return values;
   }
 
-  /**
-   * What a form has to bring back. PrimeFaces' script adds it only where one of its parts stands.
-   */
+  /** Returns the CSP nonce. PrimeFaces adds it only to forms that contain one of its components. */
   public String getNonce() {
     return PrimeFacesContext.getCspState(FacesContext.getCurrentInstance()).getNonce();
   }
 
-  /** What REST calls so is asked for by a field of another name here. */
+  /** Maps a REST field to a form field with a different name. */
   void asks(String field, String forWhat) {
     askedBy.put(forWhat, field);
   }
@@ -75,7 +73,7 @@ public class Form {
     return value == null || value.toString().isBlank() ? null : value.toString().strip();
   }
 
-  /** What a hidden field holds; -1 when somebody took it out. */
+  /** Returns the hidden version field, or -1 if it is missing or invalid. */
   long version() {
     String version = text("version");
     return version != null && version.matches("\\d{1,18}") ? Long.parseLong(version) : -1;
@@ -95,7 +93,7 @@ public class Form {
   }
 
   /**
-   * The fields of these names as a declaration; empty ones are left out.
+   * Converts the named fields to the given type, omitting empty ones.
    *
    * @throws InvalidInputException with every field that cannot be read
    */
@@ -116,7 +114,7 @@ public class Form {
     return FIELDS.convertValue(filled, type);
   }
 
-  /** What is wrong with one field, read for itself: reading all at once stops at the first. */
+  /** Validates one field separately, because converting all at once stops at the first error. */
   private static List<Violation> unreadable(Class<?> type, String name, Object value) {
     try {
       FIELDS.convertValue(Map.of(name, value), type);
@@ -133,7 +131,7 @@ public class Form {
     return Stream.of(text.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
   }
 
-  /** Whether the rights in it are on clusters that there are; says beside them which are not. */
+  /** Checks that the permissions refer to existing clusters, and reports those that do not. */
   boolean names(Holders holders) {
     String grants = text("grants");
     String unknown = holders.unknown(grants == null ? List.of() : list(grants));
@@ -143,7 +141,7 @@ public class Form {
     return unknown.isEmpty();
   }
 
-  /** Does it, or says beside each field what is wrong; true when it was done. */
+  /** Runs an edit and reports errors next to their fields. Returns true on success. */
   boolean tried(Runnable edit) {
     try {
       long before = records.before();
@@ -167,12 +165,12 @@ public class Form {
     }
   }
 
-  /** REST names a part of a part, {@code nodes[0].port}, and one of a list, {@code grants[0]}. */
+  /** Converts a REST path such as {@code nodes[0].port} or {@code grants[0]} to a field name. */
   private static String ofForm(String field) {
     return field.substring(field.lastIndexOf('.') + 1).replaceFirst("\\[\\d+]$", "");
   }
 
-  /** Beside the field when the form has one of that name; on top of the form otherwise. */
+  /** Adds an error next to the field, or above the form if it has no such field. */
   void say(String field, String what) {
     FacesContext faces = FacesContext.getCurrentInstance();
     String id = ID + askedBy.getOrDefault(field, ofForm(field));

@@ -18,7 +18,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** The report of an incident to read and to print, and the forms that add to it. */
+/** Backing bean of the printable incident report and its note and follow-up forms. */
 @Named("reportPage")
 @RequestScoped
 public class IncidentReportPage {
@@ -30,7 +30,7 @@ public class IncidentReportPage {
   private String unavailable = "";
   private @Nullable IncidentReport report;
 
-  /** The address was looked at before this is asked for. */
+  /** Loads the report. The servlet has already validated the id. */
   @PostConstruct
   void begin() {
     id = InventoryPage.asked("subject");
@@ -50,7 +50,7 @@ public class IncidentReportPage {
     return id;
   }
 
-  /** Why there is nothing to read now, a sentence; empty when there is. */
+  /** Returns why the report is unavailable, or an empty string. */
   public String getUnavailable() {
     return unavailable;
   }

@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.failoverdashboard.web.page.Subjects.Subject;
 import org.jspecify.annotations.Nullable;
 
-/** The addresses of the inventory's pages, and the forms that are sent to them. */
+/** Routes inventory URLs and form submissions to their views. */
 @WebServlet(urlPatterns = "/inventory/*")
 public class InventoryAddresses extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   private static final Subject NOTHING =
-      Subject.missing("There is no such page of the inventory", Subjects.MISTYPED);
+      Subject.missing("Inventory page not found", Subjects.MISTYPED);
 
   @Inject private transient Subjects subjects;
 

@@ -31,8 +31,8 @@ import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads from a running server to a watched cluster: what the servers need first, what was found
- * from one of them, and the cluster, which nobody fails over yet.
+ * Backing bean of the "Add a cluster" page. It shows the setup commands, discovers the nodes and
+ * adds the cluster with automatic failover off.
  */
 @Named("discoverPage")
 @RequestScoped
@@ -46,7 +46,7 @@ public class InventoryDiscoverPage {
 
   private static final String INCOMPLETE = "incomplete";
 
-  /** The password of the form before, so that it is typed once; only this program opens it. */
+  /** Hidden field with the encrypted password, so that the user enters it only once. */
   private static final String SEALED = "sealed";
 
   @Inject private Discovery discovery;
@@ -75,14 +75,15 @@ public class InventoryDiscoverPage {
     });
   }
 
-  /** Watched only: whoever switches automatic failover on is to see first what it would meet. */
+  /** Adds the cluster with automatic failover off, so that the user reviews readiness first. */
   public void create() {
     find(false);
     if (found == null) {
       return;
     }
     if (!found.complete() && !Boolean.TRUE.equals(form.getValues().get(INCOMPLETE))) {
-      form.say(INCOMPLETE, "Some were not found, as said above. Mend that, or tick this.");
+      form.say(
+          INCOMPLETE, "Some nodes were not found. Fix the problems above, or select this option.");
     } else {
       form.getValues().put("automatic_failover", false);
       var cluster = found.cluster();
@@ -116,11 +117,12 @@ public class InventoryDiscoverPage {
     try {
       form.getValues().put(PASSWORD, sealer.open(context(), Base64.getDecoder().decode(sealed)));
     } catch (MissingSecretException | IllegalArgumentException ofAnotherServer) {
-      throw new InvalidInputException(PASSWORD, "has to be given again for another server");
+      throw new InvalidInputException(
+          PASSWORD, "must be entered again because the connection details changed");
     }
   }
 
-  /** It is sent to the servers alone for which it was given. */
+  /** Binds the encrypted password to the servers for which it was entered. */
   private UUID context() {
     String servers =
         Stream.of("host", "port", "database", "user", "addresses")
@@ -129,7 +131,7 @@ public class InventoryDiscoverPage {
     return UUID.nameUUIDFromBytes(servers.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** For the server that was named, where one was. */
+  /** Returns the setup commands for the entered server, or generic ones. */
   public Admission getAdmission() {
     if (admission == null) {
       admission = admission();
@@ -149,13 +151,13 @@ public class InventoryDiscoverPage {
     }
   }
 
-  /** What is no port is said beside its field. */
+  /** Returns null for an invalid port, which form validation reports. */
   private @Nullable Integer port() {
     String port = form.text("port");
     return port != null && port.matches("\\d{1,9}") ? Integer.valueOf(port) : null;
   }
 
-  /** Those that are declared, and those that need no declaration. */
+  /** Returns the inventory's regions and the built-in cloud regions. */
   public List<RegionForm> getPlaces() {
     List<RegionForm> declared = inventory.getRegions();
     Set<String> codes =
@@ -212,7 +214,7 @@ public class InventoryDiscoverPage {
     return found == null || found.cluster().nodes() == null ? List.of() : found.cluster().nodes();
   }
 
-  /** Every server that was seen to belong to the cluster was found. */
+  /** Returns whether discovery found every known member of the cluster. */
   public boolean isComplete() {
     return found == null || found.complete();
   }

@@ -19,10 +19,7 @@ import org.failoverdashboard.web.yaml.DocumentText;
 import org.failoverdashboard.web.yaml.InventoryYaml;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A whole inventory or a part of one, as YAML or as a spreadsheet's list of servers: first what it
- * would change, then the change.
- */
+/** Backing bean of the page that previews and imports an inventory document or a server list. */
 @Named("importPage")
 @RequestScoped
 public class InventoryImportPage {
@@ -67,7 +64,7 @@ public class InventoryImportPage {
     }
   }
 
-  /** What would change, or changed; null before it was asked. */
+  /** Returns the pending or applied changes, or null before the form is submitted. */
   public @Nullable List<InventoryChange> getChanges() {
     return changes;
   }

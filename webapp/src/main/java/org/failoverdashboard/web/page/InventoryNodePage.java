@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.edits.Stored;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.failoverdashboard.regions.api.postgres.NodeRights;
 
-/** The form of a node, new or declared before. */
+/** Backing bean of the form that creates or edits a node. */
 @Named("nodePage")
 @RequestScoped
 public class InventoryNodePage {
@@ -92,19 +92,19 @@ public class InventoryNodePage {
 
   public void delete() {
     if (!node.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + node + ", so that nothing is deleted by mistake");
+      form.say("confirm", "must be " + node + " to confirm the deletion");
       return;
     }
     inventory.save(
         () -> new InventoryEdit.DeleteNode(cluster, node, form.version()), false, back());
   }
 
-  /** Asks the server, as it was stored, what the program may do there. */
+  /** Checks the PostgreSQL privileges of the saved user on the node. */
   public void ask() {
     form.tried(() -> allowed = rights.of(cluster, node));
   }
 
-  /** Empty until it was asked. */
+  /** Returns the privileges; empty until they are checked. */
   public List<NodeRight> getAllowed() {
     return allowed;
   }

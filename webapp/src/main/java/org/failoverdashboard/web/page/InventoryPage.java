@@ -19,7 +19,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.failoverdashboard.web.page.Subjects.Subject;
 
-/** What is declared, and edits of it in the name of whoever is signed in. */
+/** Backing bean that lists the inventory and applies edits as the signed-in user. */
 @Named
 @RequestScoped
 public class InventoryPage {
@@ -46,14 +46,14 @@ public class InventoryPage {
     return editor.edit(edit, options, caller.actor());
   }
 
-  /** Edits and goes to the list, or stays and says what is wrong. */
+  /** Applies an edit and redirects, or stays on the page and shows the errors. */
   void save(Supplier<InventoryEdit> edit, boolean checkServers, String next) {
     if (form.tried(() -> edit(edit.get(), new Options(false, checkServers)))) {
       go(next);
     }
   }
 
-  /** Leads to another page of this program. */
+  /** Redirects to a path within the application. */
   static void go(String path) {
     var context = FacesContext.getCurrentInstance().getExternalContext();
     try {
@@ -63,7 +63,7 @@ public class InventoryPage {
     }
   }
 
-  /** What the address is about, as {@link Subject#show} left it. */
+  /** Returns a request attribute set by {@link Subject#show}, or an empty string. */
   static String asked(String attribute) {
     Object value =
         FacesContext.getCurrentInstance().getExternalContext().getRequestMap().get(attribute);

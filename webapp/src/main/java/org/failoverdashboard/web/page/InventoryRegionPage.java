@@ -9,7 +9,7 @@ import org.failoverdashboard.regions.api.edits.InventoryEdit;
 import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 
-/** The form of a region, new or declared before. */
+/** Backing bean of the form that creates or edits a region. */
 @Named("regionPage")
 @RequestScoped
 public class InventoryRegionPage {
@@ -54,7 +54,7 @@ public class InventoryRegionPage {
 
   public void delete() {
     if (!code.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + code + ", so that nothing is deleted by mistake");
+      form.say("confirm", "must be " + code + " to confirm the deletion");
       return;
     }
     inventory.save(() -> new InventoryEdit.DeleteRegion(code, form.version()), false, "/inventory");

@@ -12,7 +12,7 @@ import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.incidents.IncidentReport.NodeLag;
 import org.jspecify.annotations.Nullable;
 
-/** The lag of a node over an incident as the paths of an SVG, {@link #WIDTH} by {@link #HEIGHT}. */
+/** Renders a node's lag during an incident as SVG paths, {@link #WIDTH} by {@link #HEIGHT}. */
 public final class LagSvg {
   static final int WIDTH = 720;
   static final int HEIGHT = 60;
@@ -67,7 +67,7 @@ public final class LagSvg {
           .append(at(x(point.at()), HEIGHT - 1 - band.max() / top * (HEIGHT - 2)));
       last = point.at();
     }
-    // Of long ago only the hour may be known in which the whole incident lies.
+    // For an old incident, only a single hourly rollup may remain.
     return chart().points().size() == 1 && last != null
         ? path.append('h').append(WIDTH).toString()
         : path.toString();

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.failoverdashboard.web.page.Subjects.Subject;
 
 /**
- * Gives everything that has a page an address that says what it is: {@code /clusters/orders}. What
- * does not exist is answered with 404 and a page that says what is wrong.
+ * Routes readable URLs such as {@code /clusters/orders} to their views. An unknown resource gets a
+ * 404 page with an explanation.
  */
 @WebServlet(
     urlPatterns = {
@@ -30,7 +30,7 @@ public class PageAddresses extends HttpServlet {
   private static final long serialVersionUID = 1;
   private static final String REPORT = "/report";
 
-  /** What is listed on the overview has no list of its own. */
+  /** Collection URLs that redirect to the overview. */
   private static final Set<String> ON_OVERVIEW = Set.of("/clusters", "/regions", "/moves");
 
   @Inject private transient Subjects subjects;
@@ -47,7 +47,7 @@ public class PageAddresses extends HttpServlet {
     subject(kind, name).show(request, response);
   }
 
-  /** The button that signs out stands on every page. */
+  /** Accepts POST because every page contains the sign-out form. */
   @Override
   protected void doPost(HttpServletRequest request, HttpServletResponse response)
       throws ServletException, IOException {

@@ -8,8 +8,11 @@ import java.util.Locale;
 import org.failoverdashboard.history.api.incidents.ReportSource;
 import org.failoverdashboard.history.api.incidents.ReportSource.Place;
 
-/** Says on pages from which server they were read, where a read replica is configured. */
-@Named
+/**
+ * Builds the page note that says whether data came from the control database's primary or its read
+ * replica.
+ */
+@Named("readFromNote")
 @RequestScoped
 public class ReadFromNote {
   @Inject private ReportSource source;

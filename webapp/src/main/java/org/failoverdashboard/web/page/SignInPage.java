@@ -31,7 +31,7 @@ import org.failoverdashboard.web.security.SessionEnd;
 import org.failoverdashboard.web.security.SignIn;
 import org.jspecify.annotations.Nullable;
 
-/** The form on the page where people sign in, and the button that signs them out. */
+/** Backing bean of the sign-in form and the sign-out button. */
 @Named
 @RequestScoped
 public class SignInPage {
@@ -52,7 +52,7 @@ public class SignInPage {
   private Optional<SignInRefusal> refusal = Optional.empty();
   private Optional<SessionEnd> ended = Optional.empty();
 
-  /** The variable with the groups of whoever vouched for this one; empty for a stranger. */
+  /** The setting that maps this user's groups to roles; empty for an unauthenticated visitor. */
   private String groups = "";
 
   private boolean away;
@@ -71,7 +71,7 @@ public class SignInPage {
     groups = refusals.isKnown(asked.get("known")) ? "FAILOVER_OIDC_ROLES" : "";
   }
 
-  /** Goes on to the page that was asked for; stays on this one when the password is wrong. */
+  /** Signs in and redirects to the requested page. Stays on this page if sign-in fails. */
   public void enter() throws IOException {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     try {
@@ -96,7 +96,7 @@ public class SignInPage {
     context.redirect(who.mustChangePassword() ? home + "account" : wanted);
   }
 
-  /** Ends the session here, and where it began. */
+  /** Signs out locally and, if applicable, at the identity provider. */
   public @Nullable String leave() throws IOException {
     FacesContext faces = FacesContext.getCurrentInstance();
     ExternalContext context = faces.getExternalContext();
@@ -110,17 +110,17 @@ public class SignInPage {
     return null;
   }
 
-  /** What the provider is called that people can sign in at; empty where there is none. */
+  /** Returns the identity provider's label, or an empty string if none is configured. */
   public String getProvider() {
     return oidc.label().orElse("");
   }
 
-  /** Whether anybody may sign in with a password; a screen on the wall does so with its key. */
+  /** Returns whether to show the password form. Wall displays use it to enter their API key. */
   public boolean isPasswords() {
     return signIn.takesPasswords() || next.endsWith(SCREEN);
   }
 
-  /** The way to the provider, and from there to where somebody wanted to go. */
+  /** Returns the URL that starts single sign-on and then returns to the requested page. */
   public String getWay() {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     String another = refusal.isPresent() ? "&another=yes" : "";
@@ -130,7 +130,7 @@ public class SignInPage {
         + another;
   }
 
-  /** Why somebody of the company was not let in; empty where nobody was refused. */
+  /** Returns why an external user's sign-in was refused, or an empty string. */
   public String getRefusal() {
     return refusal
         .or(() ->
@@ -139,19 +139,19 @@ public class SignInPage {
         .orElse("");
   }
 
-  /** What to ask for, and whom; names are for those alone who are known to belong here. */
+  /** Explains how to get access. Only authenticated users see administrator and group names. */
   private String advice(SignInRefusal why) {
     if (groups.isEmpty()) {
       return why.advice("an administrator");
     }
     String rights =
         why == SignInRefusal.NO_ROLE
-            ? " Groups with a right: " + holders.groupsWithRights(groups) + "."
+            ? " Groups with access: " + holders.groupsWithRights(groups) + "."
             : "";
     return why.advice(holders.whom()) + rights;
   }
 
-  /** Why whoever was signed in is asked again; empty for others. */
+  /** Returns why the previous session ended, or an empty string. */
   public String getEnded() {
     return ended.map(SessionEnd::sentence).orElse("");
   }
@@ -160,17 +160,17 @@ public class SignInPage {
     return refused;
   }
 
-  /** What to do about a password that was given and has expired; empty where none was shown. */
+  /** Returns advice for an expired temporary password, or an empty string. */
   public String getExpired() {
     return expired ? Answer.Expired.ADVICE : "";
   }
 
-  /** Nobody can say now whether name and password of somebody of the company are right. */
+  /** Returns whether the LDAP server or the control database was unavailable. */
   public boolean isAway() {
     return away;
   }
 
-  /** Seconds until the next attempt may come; 0 when it may come now. */
+  /** Returns the seconds until the next attempt is allowed, or 0. */
   public long getWaits() {
     return waits;
   }

@@ -16,7 +16,7 @@ import org.failoverdashboard.monitoring.api.simulation.Simulations;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** The form with which a fault is simulated; read and checked as REST reads and checks it. */
+/** Backing bean of the fault simulation form. It shares its validation with the REST API. */
 @Named
 @RequestScoped
 public class SimulatePage {
@@ -54,16 +54,16 @@ public class SimulatePage {
   private static Optional<String> unknownFault() {
     return asked("fault")
         .filter(word -> SimulatedFault.of(word).isEmpty())
-        .map(word -> "No fault is called " + word + ". Choose one below.");
+        .map(word -> "Unknown fault: " + word + ". Choose one below.");
   }
 
   private Optional<String> unknownTarget() {
     return asked("target")
         .filter(word -> !targets.contains(word))
-        .map(word -> "There is no " + word + " in the inventory. Choose where below.");
+        .map(word -> "There is no " + word + " in the inventory. Choose a target below.");
   }
 
-  /** What is wrong with the address of the page, a sentence; empty when nothing is. */
+  /** Returns the error for an invalid query parameter, or an empty string. */
   public String getMissing() {
     return missing;
   }
@@ -78,9 +78,9 @@ public class SimulatePage {
     return switch (fault) {
       case LAG -> "Lag: write-ahead log arrives late";
       case OUTAGE -> "Outage: every connection is refused";
-      case SILENCE -> "Silence: connections stay open, nothing is answered";
+      case SILENCE -> "Unresponsive: connections stay open but get no response";
       case FLAPPING -> "Flapping: an outage that comes and goes every 2 s";
-      case PARTITION -> "Partition: the nodes do not hear each other, observers hear all";
+      case PARTITION -> "Partition: nodes cannot reach each other but are still monitored";
     };
   }
 

@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Region;
 
-/** Everywhere that something can be simulated, as choices of a form. */
+/** Lists the nodes, replication links and regions offered in the simulation form. */
 @RequestScoped
 public class SimulationTargets {
   @Inject private Inventory inventory;
@@ -63,7 +63,7 @@ public class SimulationTargets {
     return items;
   }
 
-  /** What streams: between the primary and each standby. */
+  /** Lists the replication links between each primary and its standbys. */
   private List<SelectItem> links() {
     List<SelectItem> items = new ArrayList<>();
     for (Cluster cluster : inventory.clusters()) {
@@ -85,7 +85,7 @@ public class SimulationTargets {
   }
 
   private String manner(Cluster cluster, Node node) {
-    return simulations.isLab(cluster.name(), node.name()) ? " (lab: real)" : " (only shown)";
+    return simulations.isLab(cluster.name(), node.name()) ? " (lab: real)" : " (display only)";
   }
 
   private List<SelectItem> regions() {

@@ -15,11 +15,11 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.failoverdashboard.web.act.Moves;
 
-/** Finds what the address of a page is about. */
+/** Resolves the cluster, node, region or incident named in a page URL. */
 @ApplicationScoped
 public class Subjects {
   static final String MISTYPED =
-      "It may have been deleted, or the address is mistyped. Names count upper and lower case.";
+      "It may have been deleted, or the URL is mistyped. Names are case-sensitive.";
 
   @Inject private Inventory inventory;
   @Inject private Incidents incidents;
@@ -54,11 +54,11 @@ public class Subjects {
     return ordered(id)
         ? Subject.of("/move.xhtml", id)
         : Subject.missing(
-            "There is no move " + id,
-            "The address may be cut off. The page of a region leads to its moves.");
+            "There is no region operation " + id,
+            "The URL may be incomplete. Each region's page lists its operations.");
   }
 
-  /** While nobody can tell, the page shows itself what it can. */
+  /** Assumes that the operation exists while the control database is unavailable. */
   private boolean ordered(String id) {
     try {
       return moves.exists(UUID.fromString(id));
@@ -74,10 +74,10 @@ public class Subjects {
         ? Subject.of("/incident.xhtml", id)
         : Subject.missing(
             "There is no incident " + id,
-            "The address may be cut off. All incidents are listed under Incidents.");
+            "The URL may be incomplete. All incidents are listed under Incidents.");
   }
 
-  /** While nobody can tell, the page shows itself what it can. */
+  /** Assumes that the incident exists while the history is unavailable. */
   private boolean recorded(String id) {
     try {
       return incidents
@@ -92,13 +92,12 @@ public class Subjects {
   }
 
   /**
-   * What an address leads to.
+   * The view and resource that a URL resolves to.
    *
-   * @param view the Faces view that shows it
-   * @param name of the cluster, region or incident it is about; empty where it is about no single
-   *     one
-   * @param missing what is wrong with the address, a sentence; empty when nothing is
-   * @param advice what to do about it
+   * @param view the Faces view
+   * @param name the cluster, region or incident; empty for other pages
+   * @param missing the not-found message; empty if the resource exists
+   * @param advice what the user can do about a missing resource
    */
   record Subject(String view, String name, String missing, String advice) {
     static Subject of(String view, String name) {

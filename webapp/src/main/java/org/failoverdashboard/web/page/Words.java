@@ -15,8 +15,8 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers and times on pages that the server draws, as people read them. */
-@Named
+/** Formats numbers, times and incident headlines for server-rendered pages. */
+@Named("words")
 @ApplicationScoped
 public class Words {
   private static final String NONE = "–";
@@ -26,7 +26,7 @@ public class Words {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /** As part of an address. */
+  /** Encodes text as a URL path segment. */
   public String encoded(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
@@ -35,7 +35,7 @@ public class Words {
     return at == null ? NONE : UTC.format(at);
   }
 
-  /** Whole milliseconds, as long as somebody reads them: 2 480 ms, 12.5 s. */
+  /** Formats milliseconds, switching to larger units from 10 s: 2 480 ms, 12.5 s. */
   public String millis(@Nullable Number ms) {
     if (ms == null) {
       return NONE;
@@ -51,18 +51,16 @@ public class Words {
     return bytes == null ? NONE : Amounts.bytes(bytes.longValue());
   }
 
-  /** What the new primary may lack: nothing where that was proved, else what is known at least. */
+  /** Formats the data loss. If loss could not be ruled out, the amount is a lower bound. */
   public String rpo(Incident incident) {
     Long lost = incident.rpoBytes();
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
-      return lost == null || lost == 0 ? "not proved" : "at least " + bytes(lost);
+      return lost == null || lost == 0 ? "loss possible" : "at least " + bytes(lost);
     }
     return lost == null && incident.newPrimary() != null ? "unknown" : bytes(lost);
   }
 
-  /**
-   * What an incident was, as a headline: only where somebody else leads now did a failover happen.
-   */
+  /** Returns an incident's headline. It says "Failover" only if the primary changed. */
   public String headline(Incident incident) {
     String from = incident.oldPrimary() == null ? "no primary" : incident.oldPrimary();
     String of = " of cluster " + incident.cluster() + ": " + from;
@@ -70,27 +68,31 @@ public class Words {
       return constant(incident.kind()) + of + " → " + incident.newPrimary();
     }
     return switch (incident.kind()) {
-      case SWITCHOVER, DRILL -> constant(incident.kind()) + of + " stays the primary";
-      case STALL -> "Stall" + of + " did not get writes through";
+      case SWITCHOVER, DRILL -> constant(incident.kind()) + of + " remains the primary";
+      case STALL -> "Write stall" + of + " could not complete writes";
       case FAILOVER -> {
         if (incident.state() == Incident.State.RECOVERED) {
-          yield "False alarm" + of + " was suspected, and nothing was changed";
+          yield "False alarm" + of + " was suspected of failure; nothing was changed";
         }
         yield isLost(incident)
-            ? "Outage" + of + " is lost, and nobody has taken over"
-            : "Suspicion" + of + " cannot be used by the observer, and nothing is proved";
+            ? "Outage" + of + " failed and no standby was promoted"
+            : "Suspected failure"
+                + of
+                + " is unavailable to this instance; the failure is not confirmed";
       }
     };
   }
 
-  /** Before that it may merely be full, or out of one observer's reach. */
+  /**
+   * Until confirmed, the primary may only be out of connections or unreachable from one instance.
+   */
   private static boolean isLost(Incident incident) {
     return incident.phases().stream()
         .map(Incident.Phase::phase)
         .anyMatch(phase -> phase == IncidentPhase.CONFIRMED || phase == IncidentPhase.BLOCKED);
   }
 
-  /** From one moment to another: 3 min 20 s. */
+  /** Formats the duration between two instants: 3 min 20 s. */
   public String lasting(@Nullable Instant from, @Nullable Instant to) {
     if (from == null || to == null) {
       return NONE;
