@@ -41,6 +41,7 @@
     <microprofile.metrics.version>5.1.1</microprofile.metrics.version>
     <hibernate.version>7.4.13.Final</hibernate.version>
     <liberty.logging.version>2.0.105</liberty.logging.version>
+    <liberty.jwt.version>1.1.105</liberty.jwt.version>
     <postgresql.driver.version>42.7.14</postgresql.driver.version>
     <redisson.version>4.7.0</redisson.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -192,6 +193,12 @@
         <groupId>com.ibm.websphere.appserver.api</groupId>
         <artifactId>com.ibm.websphere.appserver.api.hpel</artifactId>
         <version>${liberty.logging.version}</version>
+        <scope>provided</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.ibm.websphere.appserver.api</groupId>
+        <artifactId>com.ibm.websphere.appserver.api.jwt</artifactId>
+        <version>${liberty.jwt.version}</version>
         <scope>provided</scope>
       </dependency>
       <dependency>
@@ -485,7 +492,7 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource,org.junit.jupiter.params.Parameter -XepOpt:NullAway:CustomInitializerAnnotations=org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>

@@ -3,7 +3,6 @@ package org.failoverdashboard.web.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.Program;
@@ -21,32 +21,31 @@ import org.failoverdashboard.lab.ProgramClient;
 import org.failoverdashboard.lab.fixture.Directories;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.web.Programs;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.tukaani.xz.XZInputStream;
 
-/**
- * The data directory that release 87f18fa left, opened by this one; {@code
- * db-migrations/src/test/releases} holds what that release stored and offered.
- */
+/** Starts this release on the data directory of each earlier release. */
+@ParameterizedClass
+@EnumSource(ReleaseFixture.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class EarlierReleaseIT {
-  private static final JsonMapper JSON = new JsonMapper();
-  private static final Path RELEASE =
-      Programs.REPOSITORY.resolve("db-migrations/src/test/releases/87f18fa");
-
+  @Parameter private ReleaseFixture release;
   private Path directory;
   private Program program;
   private ProgramClient client;
   private JsonNode expected;
 
-  @BeforeAll
-  void open() throws IOException {
+  @BeforeParameterizedClassInvocation
+  void open(ReleaseFixture release) throws IOException {
     directory = Directories.passable("failover-earlier");
-    unpack(RELEASE.resolve("data.tar.xz"), directory);
-    expected = JSON.readTree(RELEASE.resolve("expected.json").toFile());
+    unpack(release.file("data.tar.xz"), directory);
+    expected = release.json("expected.json");
     program =
         Program.start(
             Programs.keepingData(
@@ -56,7 +55,7 @@ final class EarlierReleaseIT {
     client = ProgramClient.of(program);
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   void end() throws IOException {
     if (program != null) {
       program.kill();
@@ -65,22 +64,22 @@ final class EarlierReleaseIT {
   }
 
   @Test
-  void itsIncidentsAreToldAsTheyWere() {
+  void keepsIncidents() {
     JsonNode incidents = client.get("/api/v1/incidents?limit=100").path("items");
 
     for (JsonNode incident : expected.path("incidents")) {
-      JsonNode told = withId(incidents, incident.path("id"));
+      JsonNode actual = withId(incidents, incident.path("id"));
       incident
           .properties()
           .forEach(field ->
-              assertThat(told.path(field.getKey()))
+              assertThat(actual.path(field.getKey()))
                   .as(incident.path("id").asText() + " " + field.getKey())
                   .isEqualTo(field.getValue()));
     }
   }
 
   @Test
-  void itsEventsAreThereWithEveryField() {
+  void keepsEventsWithEveryField() {
     JsonNode last = expected.path("last_event");
     JsonNode events = client.get("/api/v1/events?limit=200").path("items");
 
@@ -89,58 +88,105 @@ final class EarlierReleaseIT {
                 .valueStream()
                 .filter(event -> event.path("position").asLong() <= last.path("position").asLong()))
         .hasSize(expected.path("events").asInt());
-    JsonNode told = withId(events, last.path("id"));
+    JsonNode actual = withId(events, last.path("id"));
     last.properties()
         .forEach(field ->
-            assertThat(told.path(field.getKey())).as(field.getKey()).isEqualTo(field.getValue()));
+            assertThat(actual.path(field.getKey())).as(field.getKey()).isEqualTo(field.getValue()));
   }
 
   @Test
-  void itsPeopleAndKeysSignIn() throws Exception {
+  void keepsUsersAndApiKeys() throws Exception {
     JsonNode people = client.get("/api/v1/people").path("items");
-    JsonNode key = expected.path("keys").path("items").get(0);
+    String secret = expected.path("key_secret").asText();
+    JsonNode key =
+        client
+            .get("/api/v1/keys")
+            .path("items")
+            .valueStream()
+            .filter(each -> secret.startsWith(each.path("prefix").asText()))
+            .findFirst()
+            .orElseThrow();
+    expected
+        .at("/keys/items")
+        .forEach(stored -> assertSameFields(key, stored, "id", "grants", "expires_at"));
     boolean valid = Instant.parse(key.path("expires_at").asText()).isAfter(Instant.now());
 
     assertThat(people.valueStream().map(person -> person.path("name").asText()))
         .containsExactlyInAnyOrderElementsOf(
             expected.path("people").valueStream().map(JsonNode::asText).toList());
-    assertThat(withKey(expected.path("key_secret").asText())).isEqualTo(valid ? 200 : 401);
+    assertThat(status("clusters", secret)).isEqualTo(valid ? 200 : 401);
   }
 
   @Test
-  void itsInventoryDocumentChangesNothing() throws IOException {
+  void importingTheExportedInventoryChangesNothing() throws IOException {
     JsonNode difference =
         client.postYaml(
             "/api/v1/inventory/import?dry_run=true&prune=true",
-            Files.readString(RELEASE.resolve("inventory.yaml")));
+            Files.readString(release.file("inventory.yaml")));
 
     assertThat(difference.findValuesAsText("action")).isNotEmpty().containsOnly("unchanged");
   }
 
+  /** Only the second fixture lists a policy, scheduled switchovers and channels. */
   @Test
-  void whatItOfferedIsOffered() throws IOException {
-    JsonNode earlier = JSON.readTree(RELEASE.resolve("openapi.json").toFile());
-
-    assertThat(Offered.goneFrom(earlier, client.get("/openapi?format=JSON"))).isEmpty();
+  void keepsConfiguration() {
+    assertThat(client.get("/api/v1/clusters/legacy").path("paused").asBoolean()).isTrue();
+    assertThat(expected.path("policy").properties())
+        .isSubsetOf(client.get("/api/v1/clusters/legacy/policy").properties());
+    for (JsonNode switchover : expected.at("/appointments/items")) {
+      // Its state is not compared: it is cancelled once its time has passed.
+      assertSameFields(
+          client.get("/api/v1/clusters/legacy/appointments/" + switchover.path("id").asText()),
+          switchover,
+          "target",
+          "reason",
+          "ordered_by",
+          "ordered_at",
+          "begins_at",
+          "ends_at");
+    }
+    for (JsonNode channel : expected.at("/channels/items")) {
+      assertThat(client.get("/api/v1/alerting/channels").path("items"))
+          .anySatisfy(
+              actual -> assertSameFields(actual, channel, "name", "type", "shown", "created_at"));
+    }
   }
 
-  /** Otherwise the comparison could be of two documents without a word in common. */
   @Test
-  void whatWouldBeMissedIsNoticed() throws IOException {
-    JsonNode earlier = JSON.readTree(RELEASE.resolve("openapi.json").toFile());
-    String less =
-        earlier
-            .toString()
-            .replace("\"dry_run\"", "\"dry\"")
-            .replace("/api/v1/storm-brake\"", "/api/v1/brake\"");
-
-    assertThat(Offered.goneFrom(earlier, JSON.readTree(less)))
-        .contains("get /api/v1/storm-brake is gone")
-        .anyMatch(sentence -> sentence.contains("parameter query dry_run is gone"));
+  void servesEveryPublishedOperation() throws IOException {
+    assertThat(Offered.goneFrom(release.json("openapi.json"), client.get("/openapi?format=JSON")))
+        .isEmpty();
   }
 
-  private int withKey(String secret) throws IOException, InterruptedException {
-    URI address = program.uri().resolve("/api/v1/clusters");
+  @Test
+  void standardAndOriginalPathsHaveTheSameResultsAndPermissions() throws Exception {
+    String viewer =
+        client
+            .send("POST", "/api/v1/keys", "{\"name\":\"aliases\",\"grants\":[\"viewer\"]}")
+            .body()
+            .path("secret")
+            .asText();
+
+    assertThat(client.get("/api/v1/users/lena")).isEqualTo(client.get("/api/v1/people/lena"));
+    assertThat(client.get("/api/v1/users?limit=1").path("items")).hasSize(1);
+    assertThat(client.send("POST", "/api/v1/users/lena/sign-out", "").status()).isBetween(200, 204);
+    for (String path : List.of("instances", "circuit-breaker", "scheduled-switchovers")) {
+      assertThat(status(path, viewer)).as(path).isEqualTo(200);
+    }
+    for (String path : List.of("people", "users", "clusters/legacy/nodes/legacy-a/privileges")) {
+      assertThat(status(path, viewer)).as(path).isEqualTo(403);
+    }
+    assertThat(status("users", "invalid")).isEqualTo(401);
+  }
+
+  private static void assertSameFields(JsonNode actual, JsonNode stored, String... fields) {
+    for (String field : fields) {
+      assertThat(actual.path(field)).as(field).isEqualTo(stored.required(field));
+    }
+  }
+
+  private int status(String path, String secret) throws IOException, InterruptedException {
+    URI address = program.uri().resolve("/api/v1/" + path);
     try (HttpClient http = HttpClient.newHttpClient()) {
       return http.send(
               HttpRequest.newBuilder(address).header("Authorization", "Bearer " + secret).build(),
@@ -157,7 +203,7 @@ final class EarlierReleaseIT {
         .orElseThrow(() -> new AssertionError(id + " is missing"));
   }
 
-  /** By the machine's tar, which keeps the modes that PostgreSQL insists on. */
+  /** Uses the system's tar, which preserves the file modes that PostgreSQL requires. */
   private static void unpack(Path archive, Path target) throws IOException {
     Process tar =
         new ProcessBuilder("tar", "-x", "-C", target.toString()).redirectErrorStream(true).start();

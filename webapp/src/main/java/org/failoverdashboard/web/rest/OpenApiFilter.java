@@ -1,0 +1,70 @@
+package org.failoverdashboard.web.rest;
+
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.eclipse.microprofile.openapi.OASFactory;
+import org.eclipse.microprofile.openapi.OASFilter;
+import org.eclipse.microprofile.openapi.models.OpenAPI;
+import org.eclipse.microprofile.openapi.models.PathItem;
+import org.eclipse.microprofile.openapi.models.Paths;
+import org.eclipse.microprofile.openapi.models.media.Schema;
+
+/**
+ * Completes the generated OpenAPI document with error responses, stable schema names and path
+ * aliases. The build runs it; see {@code openapi.properties}.
+ */
+public final class OpenApiFilter implements OASFilter {
+  static final String ROOT = "/api/v1";
+
+  private final Set<Schema> references = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  @Override
+  public Schema filterSchema(Schema schema) {
+    if (schema.getRef() != null) {
+      references.add(schema);
+    }
+    return schema;
+  }
+
+  @Override
+  public void filterOpenAPI(OpenAPI document) {
+    new ProblemResponses().filterOpenAPI(document);
+    new SchemaNames(document).apply(references);
+    addAliases(document.getPaths());
+  }
+
+  private static void addAliases(Paths paths) {
+    Map<String, PathItem> items = new TreeMap<>();
+    paths
+        .getPathItems()
+        .forEach((path, item) -> {
+          String standard = ROOT + PathAliases.toStandard(path.substring(ROOT.length()));
+          items.put(standard, item);
+          if (!standard.equals(path)) {
+            items.put(path, deprecatedCopy(item, standard));
+          }
+        });
+    paths.setPathItems(items);
+  }
+
+  private static PathItem deprecatedCopy(PathItem item, String standard) {
+    PathItem copy = OASFactory.createPathItem().parameters(item.getParameters());
+    item.getOperations()
+        .forEach((method, operation) ->
+            copy.setOperation(
+                method,
+                OASFactory.createOperation()
+                    .deprecated(true)
+                    .summary(operation.getSummary())
+                    .description("Use `" + standard + "`, which behaves identically.")
+                    .tags(operation.getTags())
+                    .security(operation.getSecurity())
+                    .parameters(operation.getParameters())
+                    .requestBody(operation.getRequestBody())
+                    .responses(operation.getResponses())));
+    return copy;
+  }
+}

@@ -1,0 +1,118 @@
+package org.failoverdashboard.web.rest;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.eclipse.microprofile.openapi.models.OpenAPI;
+import org.eclipse.microprofile.openapi.models.Operation;
+import org.eclipse.microprofile.openapi.models.PathItem.HttpMethod;
+import org.eclipse.microprofile.openapi.models.media.Content;
+import org.eclipse.microprofile.openapi.models.media.MediaType;
+import org.eclipse.microprofile.openapi.models.media.Schema;
+import org.eclipse.microprofile.openapi.models.parameters.RequestBody;
+import org.eclipse.microprofile.openapi.models.responses.APIResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps published OpenAPI schema names stable, because generated clients use them as type names.
+ *
+ * <p>The generator derives names from Java class names and numbers duplicates in scan order. An
+ * annotation cannot fix the name of a generic type, so {@code schema-names.properties} identifies
+ * each published schema by one place that uses it.
+ */
+final class SchemaNames {
+  private final OpenAPI document;
+  private final Map<String, Schema> schemas;
+  private final Properties uses = new Properties();
+
+  SchemaNames(OpenAPI document) {
+    this.document = document;
+    schemas = new TreeMap<>(document.getComponents().getSchemas());
+    try (InputStream file = SchemaNames.class.getResourceAsStream("schema-names.properties")) {
+      uses.load(Objects.requireNonNull(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Renames the schemas of the document, and the given references to them. */
+  void apply(Set<Schema> references) {
+    Map<String, String> names = new HashMap<>();
+    uses.stringPropertyNames().forEach(published -> names.put(generatedName(published), published));
+    Map<String, Schema> renamed = new TreeMap<>();
+    schemas.forEach((generated, schema) -> {
+      names.putIfAbsent(generated, unusedName(generated, names));
+      renamed.put(names.get(generated), schema);
+    });
+    references.forEach(reference -> reference.setRef(names.get(target(reference))));
+    document.getComponents().setSchemas(renamed);
+  }
+
+  private static String unusedName(String generated, Map<String, String> names) {
+    String name = generated;
+    for (int number = 1; names.containsValue(name); number++) {
+      name = generated.replaceFirst("\\d+$", "") + number;
+    }
+    return name;
+  }
+
+  private String generatedName(String published) {
+    String use = uses.getProperty(published);
+    if (use == null) {
+      return published;
+    }
+    return schemasAt(use.split(" ", -1))
+        .flatMap(SchemaNames::referencedNames)
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "The published schema %s is no longer used at '%s'.".formatted(published, use)));
+  }
+
+  private Stream<Schema> schemasAt(String[] use) {
+    if (use.length == 2) {
+      return Stream.ofNullable(schemas.get(generatedName(use[0])))
+          .map(parent -> parent.getProperties().get(use[1]));
+    }
+    return Optional.ofNullable(document.getPaths().getPathItem(OpenApiFilter.ROOT + use[1]))
+        .map(item -> item.getOperations().get(HttpMethod.valueOf(use[0])))
+        .flatMap(operation -> content(operation, use[2]))
+        .stream()
+        .flatMap(content -> content.getMediaTypes().values().stream())
+        .map(MediaType::getSchema);
+  }
+
+  private static Optional<Content> content(Operation operation, String part) {
+    return part.equals("request")
+        ? Optional.ofNullable(operation.getRequestBody()).map(RequestBody::getContent)
+        : Optional.ofNullable(operation.getResponses().getAPIResponse(part))
+            .map(APIResponse::getContent);
+  }
+
+  /** Looks through arrays, maps and nullable wrappers. */
+  private static Stream<String> referencedNames(@Nullable Schema schema) {
+    if (schema == null) {
+      return Stream.empty();
+    }
+    if (schema.getRef() != null) {
+      return Stream.of(target(schema));
+    }
+    return Stream.concat(
+            Stream.of(schema.getItems(), schema.getAdditionalPropertiesSchema()),
+            Stream.ofNullable(schema.getAnyOf()).flatMap(List::stream))
+        .flatMap(SchemaNames::referencedNames);
+  }
+
+  private static String target(Schema reference) {
+    return reference.getRef().substring(reference.getRef().lastIndexOf('/') + 1);
+  }
+}

@@ -1,0 +1,26 @@
+package org.failoverdashboard.web.releases;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** The stored data and public names of an earlier release, which must keep working. */
+public enum ReleaseFixture {
+  FIRST("87f18fa"),
+  SECOND("e3d2d028");
+
+  private final String commit;
+
+  ReleaseFixture(String commit) {
+    this.commit = commit;
+  }
+
+  public Path file(String name) {
+    return Path.of("../db-migrations/src/test/releases", commit, name);
+  }
+
+  JsonNode json(String name) throws IOException {
+    return new JsonMapper().readTree(file(name).toFile());
+  }
+}

@@ -1,0 +1,90 @@
+package org.failoverdashboard.web.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Pins the Java names that are stored or sent as data. Names may be added, but never changed. */
+final class StoredNamesTest {
+  @Test
+  void snapshotsKeepEveryComponentConstantAndSealedMember() throws IOException {
+    assertKeepsNames(Snapshot.class, "snapshot-names.txt");
+  }
+
+  @Test
+  void webSocketMessagesKeepEveryTypeAndField() throws Exception {
+    assertKeepsNames(Class.forName("org.failoverdashboard.web.live.Push"), "websocket-names.txt");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void storedPoliciesKeepEveryValue(ReleaseFixture release) throws IOException {
+    JsonMapper json = new JsonMapper();
+    JsonNode stored =
+        new YAMLMapper().readTree(release.file("inventory.yaml").toFile()).at("/clusters/0/policy");
+
+    Policy policy = json.treeToValue(stored, PolicyForm.class).or(Policy.DEFAULT);
+
+    assertThat(stored).isNotEmpty();
+    assertThat(json.readTree(json.writeValueAsString(PolicyForm.of(policy))).properties())
+        .containsAll(stored.properties());
+  }
+
+  private static void assertKeepsNames(Class<?> root, String file) throws IOException {
+    Set<String> names = new TreeSet<>();
+    collect(root, "$", new HashSet<>(), names);
+    assertThat(Files.readAllLines(ReleaseFixture.SECOND.file(file)))
+        .isNotEmpty()
+        .filteredOn(name -> !names.contains(name))
+        .as("removed or renamed")
+        .isEmpty();
+  }
+
+  /** Lists names by their path from the root, because most class names are not part of the data. */
+  private static void collect(Type type, String path, Set<Class<?>> parents, Set<String> names) {
+    names.add(path);
+    if (type instanceof ParameterizedType generic) {
+      for (Type argument : generic.getActualTypeArguments()) {
+        collect(argument, path, parents, names);
+      }
+    }
+    if (!(type instanceof Class<?> plain) || !parents.add(plain)) {
+      return;
+    }
+    if (plain.isEnum()) {
+      for (Object constant : plain.getEnumConstants()) {
+        names.add(path + "=" + ((Enum<?>) constant).name());
+      }
+    } else if (plain.isRecord()) {
+      for (RecordComponent component : plain.getRecordComponents()) {
+        collect(component.getGenericType(), path + "." + component.getName(), parents, names);
+      }
+    } else if (plain.isAnnotationPresent(JsonSubTypes.class)) {
+      for (JsonSubTypes.Type member : plain.getAnnotation(JsonSubTypes.class).value()) {
+        collect(member.value(), path + ":" + member.name(), parents, names);
+      }
+    } else if (plain.isSealed()) {
+      for (Class<?> member : plain.getPermittedSubclasses()) {
+        collect(member, path + ":" + member.getSimpleName(), parents, names);
+      }
+    }
+    parents.remove(plain);
+  }
+}
