@@ -623,7 +623,7 @@ public final class TestCluster {
   }
 
   private Policy policy() {
-    return Policy.DEFAULT
+    return Policy.FASTEST
         .with(PolicyField.AUTOMATIC_FAILOVER, automaticFailover)
         .with(PolicyField.OBSERVERS_REQUIRED, observersRequired)
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)

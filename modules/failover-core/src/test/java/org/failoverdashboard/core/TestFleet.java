@@ -43,7 +43,7 @@ public final class TestFleet {
   private final List<Integer> failing = new ArrayList<>();
   private final List<Integer> maintenance = new ArrayList<>();
   private final List<Integer> paused = new ArrayList<>();
-  private Policy policy = Policy.DEFAULT;
+  private Policy policy = Policy.FASTEST;
 
   /** So many clusters, no two of which have a region in common. */
   public static TestFleet scattered(int count) {

@@ -10,7 +10,7 @@ final class Policies {
 
   /** The default with short times to wait after a start and between two failovers. */
   static Policy quick() {
-    return with(Policy.DEFAULT, "cool_down_ms", 3_000, "warm_up_ms", 0);
+    return with(Policy.FASTEST, "cool_down_ms", 3_000, "warm_up_ms", 0);
   }
 
   /**

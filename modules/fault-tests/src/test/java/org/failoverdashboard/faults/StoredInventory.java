@@ -189,7 +189,7 @@ final class StoredInventory extends FixedInventory {
 
   private static Policy policy(String json) throws SQLException {
     try {
-      return JSON.readValue(json, PolicyForm.class).or(Policy.DEFAULT);
+      return JSON.readValue(json, PolicyForm.class).or(Policy.FASTEST);
     } catch (JsonProcessingException damaged) {
       throw new SQLException("no policy: " + json, damaged);
     }

@@ -56,7 +56,7 @@ public final class Scene {
     return new Cluster(
         new ClusterId(id("cluster")),
         "orders",
-        Policy.DEFAULT,
+        Policy.FASTEST,
         Arrays.stream(names).map(Scene::node).toList(),
         1,
         new NodeId(id(names[0])),

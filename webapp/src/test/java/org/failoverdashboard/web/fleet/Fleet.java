@@ -245,6 +245,7 @@ final class Fleet {
       JsonNode document = yaml.readTree(DemoTopology.yaml(DemoTopology.inventory(List.of(orders))));
       for (JsonNode cluster : document.path("clusters")) {
         ObjectNode policy = ((ObjectNode) cluster).putObject("policy");
+        policy.put("profile", "fastest");
         policy.put("observers_required", 2).put("cool_down_ms", 0).put("warm_up_ms", 0);
         for (JsonNode node : cluster.path("nodes")) {
           ((ObjectNode) node).put("host", FleetNetwork.hostOf(node.path("name").asText()));

@@ -57,7 +57,10 @@ class InventoryYamlTest {
                         30,
                         366,
                         3660,
-                        "02:00-04:00"),
+                        "02:00-04:00",
+                        "fastest",
+                        7L,
+                        8L),
                     true,
                     List.of("production", "team:payments"),
                     List.of(node("0123")))));

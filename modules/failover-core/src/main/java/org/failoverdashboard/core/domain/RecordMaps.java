@@ -104,7 +104,7 @@ public final class RecordMaps {
           given instanceof Map<?, ?> inner && inner.get(SAME) instanceof String same
               ? values.get(same)
               : given == null && type == Policy.class
-                  ? value(component, Policy.DEFAULT) // that field was not known yet
+                  ? value(component, Policy.FASTEST) // that field was not known yet
                   : typed(given, component.getGenericType());
       if (value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
         throw new IllegalArgumentException(type.getSimpleName() + " without " + component);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class SecondPersonTest {
   private static final Loss AT_RISK = new Loss.AtRisk(0, "no quorum");
-  private static final Policy ASKS = Policy.DEFAULT.with(PolicyField.APPROVAL_REQUIRED, true);
+  private static final Policy ASKS = Policy.FASTEST.with(PolicyField.APPROVAL_REQUIRED, true);
 
   @Test
   void isNeededWhereSomethingCanBeLost() {
@@ -35,7 +35,7 @@ class SecondPersonTest {
 
   @Test
   void isNotNeededWhereThePolicyDoesNotAsk() {
-    assertThat(SecondPerson.needed(Policy.DEFAULT, decision(Outcome.FAIL_OVER, AT_RISK))).isFalse();
+    assertThat(SecondPerson.needed(Policy.FASTEST, decision(Outcome.FAIL_OVER, AT_RISK))).isFalse();
   }
 
   @ParameterizedTest

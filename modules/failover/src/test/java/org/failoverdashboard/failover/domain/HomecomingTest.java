@@ -96,7 +96,7 @@ class HomecomingTest {
 
   private Cluster cluster() {
     Policy policy =
-        Policy.DEFAULT
+        Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("eu", "uk"))
             .with(PolicyField.HOME, hours);
     return new Cluster(

@@ -408,7 +408,7 @@ class SlotRulesTest {
   }
 
   private static Policy policy() {
-    return Policy.DEFAULT.with(PolicyField.SLOT_LIMIT_BYTES, LIMIT);
+    return Policy.FASTEST.with(PolicyField.SLOT_LIMIT_BYTES, LIMIT);
   }
 
   private static Node node(String name, int number, Promotion promotion, boolean maintenance) {

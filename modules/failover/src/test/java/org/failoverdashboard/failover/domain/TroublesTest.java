@@ -131,7 +131,7 @@ class TroublesTest {
   private static Snapshot snapshot(Kind kind, long ms, boolean leading) {
     Cluster cluster =
         new Cluster(
-            new ClusterId(new UUID(1, 1)), "orders", Policy.DEFAULT, List.of(), 1, null, false, 1);
+            new ClusterId(new UUID(1, 1)), "orders", Policy.FASTEST, List.of(), 1, null, false, 1);
     return new Snapshot(
         new ClusterObservations(cluster, List.of()),
         new Diagnosis(kind, null, "seen"),

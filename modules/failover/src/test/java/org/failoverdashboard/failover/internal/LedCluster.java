@@ -107,7 +107,7 @@ public abstract class LedCluster extends OneCluster {
     return new Cluster(
         new ClusterId(CLUSTER),
         "orders",
-        Policy.DEFAULT,
+        Policy.FASTEST,
         List.of(old, heir),
         0,
         old.id(),

@@ -96,7 +96,7 @@ class NodeMonitorTest {
   private void watch() {
     NodeMonitor monitor =
         new NodeMonitor(
-            this::open, Policy.DEFAULT, (result, at) -> seen.add(told(result, at)), time);
+            this::open, Policy.FASTEST, (result, at) -> seen.add(told(result, at)), time);
     assertThatThrownBy(monitor::run).isInstanceOf(InterruptedException.class);
   }
 

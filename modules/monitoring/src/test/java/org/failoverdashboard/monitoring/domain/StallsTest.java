@@ -48,13 +48,13 @@ class StallsTest {
   /** It would count for five minutes. */
   @Test
   void whatWasRefusedIsTriedAgainSoon() {
-    Policy seldom = Policy.DEFAULT.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
+    Policy seldom = Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
     answered(10_000).checked("eu", DONE);
     assertThat(WriteProbe.pause(seldom, scene.seen())).isEqualTo(Duration.ofMinutes(5));
 
     scene.checked("eu", new WriteCheck.Refused("53100", "could not extend file"));
     assertThat(WriteProbe.pause(seldom, scene.seen())).isEqualTo(Duration.ofSeconds(5));
-    assertThat(WriteProbe.pause(Policy.DEFAULT, scene.seen())).isEqualTo(Duration.ofSeconds(5));
+    assertThat(WriteProbe.pause(Policy.FASTEST, scene.seen())).isEqualTo(Duration.ofSeconds(5));
   }
 
   /** A standby asks for WAL only when its replay has come to the end of what it has. */
@@ -197,7 +197,7 @@ class StallsTest {
   /** Else one slow write would stand for all of the next five minutes. */
   @Test
   void aSlowCommitIsForgottenBeforeTheNextRareCheck() {
-    scene.policy(Policy.DEFAULT.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
+    scene.policy(Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
     answered(10_000).checked("eu", new WriteCheck.Accepted(Duration.ofMillis(600)));
 
     answered(40_000);
@@ -229,7 +229,7 @@ class StallsTest {
   }
 
   private static Policy withoutWriteProbe() {
-    return Policy.DEFAULT.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 0);
+    return Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 0);
   }
 
   private static ServerState lacking() {

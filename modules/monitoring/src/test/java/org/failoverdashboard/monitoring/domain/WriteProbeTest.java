@@ -82,7 +82,7 @@ class WriteProbeTest implements WriteProbe.Connection {
     WriteProbe probe =
         new WriteProbe(
             scene::seen,
-            Policy.DEFAULT,
+            Policy.FASTEST,
             this,
             (node, check) -> {
               told.add(check.result());

@@ -49,7 +49,7 @@ final class WatchedLab implements AutoCloseable {
   private final ScheduledExecutorService timers = Executors.newSingleThreadScheduledExecutor();
 
   WatchedLab(Path directory, boolean synchronous) {
-    this(directory, synchronous, Duration.ZERO, Policy.DEFAULT.writeStallLimit());
+    this(directory, synchronous, Duration.ZERO, Policy.FASTEST.writeStallLimit());
   }
 
   /**
@@ -66,7 +66,7 @@ final class WatchedLab implements AutoCloseable {
 
   /** Where no writes are tried. */
   WatchedLab(LabSpec spec) {
-    this(spec, Duration.ZERO, Policy.DEFAULT.writeStallLimit());
+    this(spec, Duration.ZERO, Policy.FASTEST.writeStallLimit());
   }
 
   private WatchedLab(LabSpec spec, Duration writeProbe, Duration stallLimit) {
@@ -88,7 +88,7 @@ final class WatchedLab implements AutoCloseable {
   }
 
   private static Policy policy(Duration writeProbe, Duration stallLimit) {
-    return Policy.DEFAULT
+    return Policy.FASTEST
         .with(PolicyField.WRITE_PROBE_INTERVAL_MS, writeProbe)
         .with(PolicyField.WRITE_STALL_LIMIT_MS, stallLimit);
   }

@@ -108,13 +108,13 @@ final class WatchingRoleIT {
 
   @Test
   void writesAreTriedAndStandbysAskedForASignOfLife() throws Exception {
-    LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
+    LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
     NodeConnector connector = new NodeConnector(inventory);
     ControlConnections control = new ControlConnections(connector);
     WriteProbe.Write write =
         new JdbcWriter(
-                Policy.DEFAULT, connector, new Sluice(), control, WatchingRoleIT::start, time)
+                Policy.FASTEST, connector, new Sluice(), control, WatchingRoleIT::start, time)
             .write(inventory.cluster().nodes().get(0));
 
     assertThat(write.endedWithin(PATIENCE)).isTrue();
@@ -142,7 +142,7 @@ final class WatchingRoleIT {
     SqlClient.on(primary).execute("alter role actor set client_min_messages = error");
     SqlClient.on(primary).execute("alter role actor set statement_timeout = 100");
     SqlClient.on(primary).execute("alter role actor set synchronous_commit = off");
-    LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
+    LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
     try (Connection connection =
@@ -166,7 +166,7 @@ final class WatchingRoleIT {
     SqlClient.on(primary).execute("alter system set synchronous_commit = off");
     SqlClient.on(primary).execute("select pg_reload_conf()");
     SqlClient.on(primary).execute("alter role stranger set default_transaction_read_only = on");
-    LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
+    LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("stranger", "s", "postgres"));
 
     assertThat(commitAsSeen(inventory)).isEqualTo("off");
@@ -200,7 +200,7 @@ final class WatchingRoleIT {
     while (!isolationOf(standby).equals("serializable")) {
       assertThat(time.nanoTime() - limit).isNegative();
     }
-    LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
+    LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
 
     try (Connection connection =
             new NodeConnector(inventory).open(inventory.cluster().nodes().get(1));
@@ -229,7 +229,7 @@ final class WatchingRoleIT {
   @Test
   void aPlaceForAStandbyIsGivenBackSoonAfterWhoeverTookItVanished() throws Exception {
     SqlClient.on(primary).execute("alter role actor replication");
-    LabInventory inventory = new LabInventory(cluster, Policy.DEFAULT);
+    LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
 
     try (Connection place =

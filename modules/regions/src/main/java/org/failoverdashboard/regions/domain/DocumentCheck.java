@@ -33,12 +33,12 @@ final class DocumentCheck {
 
   private DocumentCheck() {}
 
-  static DeclaredInventory read(InventoryForm form, Findings findings) {
+  static DeclaredInventory read(InventoryForm form, DeclaredInventory stored, Findings findings) {
     Fields fields = new Fields(findings, "");
     List<DeclaredRegion> regions = each(fields, "regions", form.regions(), DocumentCheck::region);
     unique(fields, "regions", "code", regions.stream().map(DeclaredRegion::code).toList());
     List<DeclaredCluster> clusters =
-        each(fields, "clusters", form.clusters(), DocumentCheck::cluster);
+        each(fields, "clusters", form.clusters(), (cluster, at) -> cluster(cluster, stored, at));
     unique(fields, "clusters", "name", clusters.stream().map(DeclaredCluster::name).toList());
     return new DeclaredInventory(regions, clusters);
   }
@@ -56,14 +56,21 @@ final class DocumentCheck {
         tags(form.tags(), fields));
   }
 
-  private static DeclaredCluster cluster(ClusterForm form, Fields fields) {
+  private static DeclaredCluster cluster(
+      ClusterForm form, DeclaredInventory stored, Fields fields) {
     String name = fields.name("name", form.name());
     List<DeclaredNode> nodes = each(fields, "nodes", form.nodes(), NodeCheck::read);
     unique(fields, "nodes", "name", nodes.stream().map(DeclaredNode::name).toList());
     onePrimary(fields, nodes);
+    // A document that names no profile must not change the timing of an existing cluster.
+    Policy defaults =
+        stored
+            .cluster(name)
+            .map(it -> it.policy().profile().applyTo(Policy.DEFAULT))
+            .orElse(Policy.DEFAULT);
     return new DeclaredCluster(
         name,
-        PolicyCheck.read(form.policy(), Policy.DEFAULT, fields.at("policy")),
+        PolicyCheck.read(form.policy(), defaults, fields.at("policy")),
         Boolean.TRUE.equals(form.paused()),
         tags(form.tags(), fields),
         patroni(form.patroni(), fields),

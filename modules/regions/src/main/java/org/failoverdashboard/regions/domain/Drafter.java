@@ -143,7 +143,8 @@ public final class Drafter {
   }
 
   private Draft take(InventoryForm form, Findings findings, String root, Scope scope) {
-    DeclaredInventory declared = DocumentCheck.read(withPlaces(withPatroni(form)), findings);
+    DeclaredInventory declared =
+        DocumentCheck.read(withPlaces(withPatroni(form)), known.inventory(), findings);
     findings.throwIfWrong();
     DeclaredInventory after = known.inventory().merged(declared, scope);
     Draft draft = new Draft(known.inventory(), after, Draft.pathsOf(declared), root);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.failoverdashboard.regions.api.policy.DailyHours;
@@ -12,21 +13,23 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a policy; where it says nothing, another holds. */
+/** Validates a declared policy and fills in its defaults. */
 public final class PolicyCheck {
   private static final double LEAST_OBJECTIVE = 50;
 
-  /** Of the hours in which a primary goes home: whoever leads then may be busy, or change. */
+  /** The shortest failback window. It leaves time for a busy or changing leader instance. */
   private static final Duration SHORTEST = Duration.ofMinutes(10);
 
   private PolicyCheck() {}
 
   /**
-   * A policy of which some is declared anew.
+   * Applies the declared fields to a policy.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException listing every invalid
+   *     field
    */
   public static Policy changed(Policy otherwise, PolicyForm form) {
     Findings findings = new Findings("");
@@ -43,13 +46,32 @@ public final class PolicyCheck {
         form = form.with(field, null);
       }
     }
-    Policy policy = form.or(standard);
+    Policy policy = withoutDelaysOfAnotherProfile(form).or(standard);
     silenceOutlastsProbes(fields, policy);
     homeIsKnown(fields, policy);
     return policy;
   }
 
-  /** Whether the checking can go on with it. */
+  /**
+   * An exported policy lists every delay. If a user changes only its profile, the complete set of
+   * delays of the previous profile is not meant as an override.
+   */
+  private static PolicyForm withoutDelaysOfAnotherProfile(PolicyForm form) {
+    PolicyForm result = form;
+    for (TimingProfile profile : TimingProfile.values()) {
+      Map<PolicyField, Long> delays = profile.delays();
+      if (form.profile() != null
+          && delays.entrySet().stream()
+              .allMatch(it -> it.getValue().equals(it.getKey().of(form)))) {
+        for (PolicyField delay : delays.keySet()) {
+          result = result.with(delay, null);
+        }
+      }
+    }
+    return result;
+  }
+
+  /** Returns whether the value is usable for the remaining checks. */
   private static boolean isRight(PolicyField field, Object value, Fields fields) {
     return switch (field) {
       case REGION_ORDER -> order(fields, (List<?>) value);
@@ -59,6 +81,12 @@ public final class PolicyCheck {
               field,
               Response.of((String) value) != null,
               "must be alert or fail_over, was " + value);
+      case PROFILE ->
+          right(
+              fields,
+              field,
+              TimingProfile.of((String) value) != null,
+              "must be balanced or fastest, was " + value);
       case OBJECTIVE_PERCENT ->
           right(
               fields,
@@ -70,7 +98,8 @@ public final class PolicyCheck {
               fields,
               field,
               isHome((String) value),
-              "must be never, ask, or at least 10 minutes of the day in UTC, such as 02:00-04:00, was "
+              "must be never, ask, or a daily UTC window of at least 10 minutes, such"
+                  + " as 02:00-04:00, was "
                   + value);
       default -> !(value instanceof Number number) || within(fields, field, number.longValue());
     };
@@ -83,7 +112,7 @@ public final class PolicyCheck {
 
   private static void homeIsKnown(Fields fields, Policy policy) {
     if (!policy.home().equals("never") && policy.regionOrder().isEmpty()) {
-      fields.wrong("home", "needs region_order: the region that it names first is home");
+      fields.wrong("home", "needs region_order, whose first entry is the preferred region");
     }
   }
 
@@ -105,8 +134,8 @@ public final class PolicyCheck {
     if (silence < interval) {
       fields.wrong(
           "silence_limit_ms",
-          "must not be shorter than probe_interval_ms, or a healthy primary looks silent between"
-              + " two probes: "
+          "must not be shorter than probe_interval_ms, or a healthy primary appears"
+              + " unresponsive between two probes: "
               + silence
               + " is less than "
               + interval);
@@ -119,7 +148,7 @@ public final class PolicyCheck {
       String field = PolicyField.REGION_ORDER.key() + "[" + i + "]";
       String code = fields.name(field, (String) declared.get(i));
       if (order.contains(code)) {
-        fields.wrong(field, code + " stands in the order twice; leave one out");
+        fields.wrong(field, code + " is listed twice; remove one entry");
       }
       order.add(code);
     }

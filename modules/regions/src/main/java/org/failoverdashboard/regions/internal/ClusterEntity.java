@@ -179,7 +179,7 @@ public class ClusterEntity {
 
   private static Policy fromColumn(String column) {
     try {
-      return JSON.readValue(column, PolicyForm.class).or(Policy.DEFAULT);
+      return JSON.readValue(column, PolicyForm.class).or(Policy.FASTEST);
     } catch (JsonProcessingException damaged) {
       throw new IllegalStateException("cluster.policy holds no policy", damaged);
     }

@@ -60,7 +60,7 @@ class BadInputTest {
           silence_limit_ms: 500       | silence_limit_ms: 3600000      | clusters[0].policy.silence_limit_ms | must be between 50 and 600000
           silence_limit_ms: 500       | observers_required: 0          | clusters[0].policy.observers_required | must be between 1 and 100
           silence_limit_ms: 500       | probe_interval_ms: 1           | clusters[0].policy.probe_interval_ms | must be between 10 and 60000
-          silence_limit_ms: 500       | probe_interval_ms: 1000        | clusters[0].policy.silence_limit_ms | must not be shorter than probe_interval_ms
+          silence_limit_ms: 500       | probe_interval_ms: 4000        | clusters[0].policy.silence_limit_ms | must not be shorter than probe_interval_ms
           silence_limit_ms: 500       | cool_down_ms: 604800001        | clusters[0].policy.cool_down_ms | must be between 0 and 604800000
           silence_limit_ms: 500       | objective_percent: 100         | clusters[0].policy.objective_percent | must be at least 50 and below 100
           silence_limit_ms: 500       | warm_up_ms: -1                 | clusters[0].policy.warm_up_ms | must not be negative
@@ -68,11 +68,11 @@ class BadInputTest {
           silence_limit_ms: 500       | write_stall_limit_ms: 99       | clusters[0].policy.write_stall_limit_ms | must be between 100 and 600000
           silence_limit_ms: 500       | on_writes_stalled: panic       | clusters[0].policy.on_writes_stalled | must be alert or fail_over
           silence_limit_ms: 500       | on_silence_without_quorum: 1   | clusters[0].policy.on_silence_without_quorum | must be alert or fail_over
-          silence_limit_ms: 500       | home: tonight                  | clusters[0].policy.home | must be never, ask, or at least 10 minutes of the day
-          silence_limit_ms: 500       | home: "02:00-02:09"            | clusters[0].policy.home | must be never, ask, or at least 10 minutes of the day
+          silence_limit_ms: 500       | home: tonight                  | clusters[0].policy.home | must be never, ask, or a daily UTC window of at least 10 minutes
+          silence_limit_ms: 500       | home: "02:00-02:09"            | clusters[0].policy.home | must be never, ask, or a daily UTC window of at least 10 minutes
           silence_limit_ms: 500       | home: ask                      | clusters[0].policy.home | needs region_order
           silence_limit_ms: 500       | region_order: [mars]           | clusters[0].policy.region_order[0] | there is no region mars
-          silence_limit_ms: 500       | region_order: [eu-west-1, eu-west-1] | clusters[0].policy.region_order[1] | stands in the order twice
+          silence_limit_ms: 500       | region_order: [eu-west-1, eu-west-1] | clusters[0].policy.region_order[1] | is listed twice
           policy: {silence_limit_ms: 500} | tags: [ok, Production]     | clusters[0].tags[1]         | must be 1 to 40 lower-case letters
           policy: {silence_limit_ms: 500} | tags: [a, b, a]            | clusters[0].tags[2]         | a stands here twice
           policy: {silence_limit_ms: 500} | tags: [a, ""]              | clusters[0].tags[1]         | is missing; must be 1 to 40

@@ -9,7 +9,7 @@ public final class Policies {
   private Policies() {}
 
   public static Policy of(int observersRequired, long maxLossBytes, Duration coolDown) {
-    return Policy.DEFAULT
+    return Policy.FASTEST
         .with(PolicyField.OBSERVERS_REQUIRED, observersRequired)
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)
         .with(PolicyField.COOL_DOWN_MS, coolDown)

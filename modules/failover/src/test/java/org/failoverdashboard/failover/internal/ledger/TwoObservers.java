@@ -90,7 +90,7 @@ abstract class TwoObservers extends OneCluster {
         new Cluster(
             new ClusterId(CLUSTER),
             "orders",
-            Policy.DEFAULT,
+            Policy.FASTEST,
             List.of(old, heir),
             term,
             old.id(),

@@ -67,7 +67,7 @@ abstract class MovedClusters extends ThreeClusters {
   static final UUID THIRD = new UUID(4, 1);
 
   private static final Policy AUTOMATIC =
-      Policy.DEFAULT
+      Policy.FASTEST
           .with(PolicyField.AUTOMATIC_FAILOVER, true)
           .with(PolicyField.MAX_LOSS_BYTES, WRITTEN);
 

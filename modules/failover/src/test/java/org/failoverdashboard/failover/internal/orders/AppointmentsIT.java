@@ -225,7 +225,7 @@ class AppointmentsIT extends LedCluster {
   void aPrimaryIsSetToGoHomeOnceANightAndNotAgainWhenThatWasCalledOff() throws SQLException {
     Node home = Nodes.node(heir.id().value(), heir.name(), "home", heir.address());
     Policy policy =
-        Policy.DEFAULT
+        Policy.FASTEST
             .with(PolicyField.REGION_ORDER, List.of("home"))
             .with(PolicyField.HOME, allDay());
     Cluster away =

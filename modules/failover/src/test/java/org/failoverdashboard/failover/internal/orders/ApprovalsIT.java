@@ -47,7 +47,7 @@ class ApprovalsIT extends OneCluster {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOB = Actor.person("bob");
   private static final Policy FOUR_EYES =
-      Policy.DEFAULT
+      Policy.FASTEST
           .with(PolicyField.APPROVAL_REQUIRED, true)
           .with(PolicyField.APPROVAL_MINUTES, 7);
 

@@ -317,7 +317,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
         new Cluster(
             new ClusterId(new UUID(1, 1)),
             "orders",
-            Policy.DEFAULT,
+            Policy.FASTEST,
             nodes,
             1,
             nodes.getFirst().id(),

@@ -196,7 +196,7 @@ final class SettingTrialsIT implements Lookout, Time {
   }
 
   private ClusterObserved seen() {
-    Cluster cluster = Nodes.cluster(ORDERS, lab, Policy.DEFAULT, primary);
+    Cluster cluster = Nodes.cluster(ORDERS, lab, Policy.FASTEST, primary);
     return Lookout.seen(
         cluster,
         Diagnosis.Kind.HEALTHY,

@@ -264,7 +264,7 @@ final class FenceKeeperIT extends OldPrimary {
         new Cluster(
             new ClusterId(fenced.id().value()),
             "orders",
-            Policy.DEFAULT,
+            Policy.FASTEST,
             List.of(fenced, next),
             2,
             next.id(),

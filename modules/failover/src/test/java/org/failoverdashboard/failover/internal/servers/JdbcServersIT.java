@@ -298,7 +298,7 @@ final class JdbcServersIT {
     Node primary = node(old);
     List<Node> nodes = List.of(primary, node(chosen));
     Cluster orders =
-        new Cluster(ORDERS, "orders", Policy.DEFAULT, nodes, 1, primary.id(), false, 1);
+        new Cluster(ORDERS, "orders", Policy.FASTEST, nodes, 1, primary.id(), false, 1);
     ClusterObserved seen =
         Lookout.seen(
             orders,

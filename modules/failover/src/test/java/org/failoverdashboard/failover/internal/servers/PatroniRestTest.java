@@ -54,7 +54,7 @@ class PatroniRestTest implements Inventory {
     return new Cluster(
         new ClusterId(new UUID(0, 100)),
         "orders",
-        Policy.DEFAULT,
+        Policy.FASTEST,
         List.of(nodes),
         0,
         nodes[0].id(),

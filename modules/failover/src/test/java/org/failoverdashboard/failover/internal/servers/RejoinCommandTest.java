@@ -28,7 +28,7 @@ class RejoinCommandTest {
       new Cluster(
           new ClusterId(new UUID(0, 9)),
           "orders",
-          Policy.DEFAULT,
+          Policy.FASTEST,
           List.of(old, primary),
           1,
           primary.id(),

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Alpha is the primary; beta streams from it by the slot of its name. */
 class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout, Together {
-  private static final long MORE_THAN_HALF = Policy.DEFAULT.slotLimitBytes() / 2 + 1;
+  private static final long MORE_THAN_HALF = Policy.FASTEST.slotLimitBytes() / 2 + 1;
 
   private final Node alpha = OneCluster.node("alpha", 1);
   private final Node beta = OneCluster.node("beta", 2);
@@ -243,7 +243,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
         alpha,
         List.of(
             new Slot(
-                "beta", false, new Lsn(1), Policy.DEFAULT.slotLimitBytes() + 1, false, false)));
+                "beta", false, new Lsn(1), Policy.FASTEST.slotLimitBytes() + 1, false, false)));
 
     keeper.tend();
 
@@ -340,7 +340,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
         new Cluster(
             new ClusterId(new UUID(0, 9)),
             "orders",
-            Policy.DEFAULT,
+            Policy.FASTEST,
             List.of(alpha, beta),
             1,
             alpha.id(),

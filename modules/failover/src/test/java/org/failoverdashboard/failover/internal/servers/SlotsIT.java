@@ -375,7 +375,7 @@ final class SlotsIT {
   }
 
   private Cluster clusterOf(LabNode primary, long limit) {
-    Policy policy = Policy.DEFAULT.with(PolicyField.SLOT_LIMIT_BYTES, limit);
+    Policy policy = Policy.FASTEST.with(PolicyField.SLOT_LIMIT_BYTES, limit);
     return Nodes.cluster(new ClusterId(new UUID(0, 1)), cluster, policy, primary);
   }
 

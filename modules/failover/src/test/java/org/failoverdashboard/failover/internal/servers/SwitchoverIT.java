@@ -192,7 +192,7 @@ class SwitchoverIT {
 
   private Switchover switchover(LabCluster lab, LabNode from, LabNode to) throws SQLException {
     Node primary = node(from);
-    Cluster cluster = Nodes.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.DEFAULT, from);
+    Cluster cluster = Nodes.cluster(new ClusterId(new UUID(0, 1)), lab, Policy.FASTEST, from);
     int timeline = Integer.parseInt(ask(from, "select timeline_id from pg_control_checkpoint()"));
     Electorate electorate =
         new Electorate(

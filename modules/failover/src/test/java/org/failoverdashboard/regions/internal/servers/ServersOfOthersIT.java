@@ -355,7 +355,7 @@ class ServersOfOthersIT {
         fake(
             InventoryEditor.class,
             (_, _, given) -> {
-              cluster = cluster.with(((ReplacePolicy) given[0]).form().or(Policy.DEFAULT));
+              cluster = cluster.with(((ReplacePolicy) given[0]).form().or(Policy.FASTEST));
               return List.of();
             });
     return waiting;
@@ -366,7 +366,7 @@ class ServersOfOthersIT {
     return new Cluster(
         new ClusterId(id("orders")),
         "orders",
-        Policy.DEFAULT.with(PolicyField.MAX_LOSS_BYTES, 7L),
+        Policy.FASTEST.with(PolicyField.MAX_LOSS_BYTES, 7L),
         nodes,
         1,
         nodes.getFirst().id(),

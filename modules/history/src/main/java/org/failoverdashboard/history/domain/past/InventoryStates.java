@@ -64,7 +64,7 @@ public final class InventoryStates {
   private static Map<String, Object> defaults() {
     Map<String, Object> defaults = new HashMap<>(Map.of("term", 0, "nodes", Map.of()));
     new JsonMapper()
-        .valueToTree(PolicyForm.of(Policy.DEFAULT))
+        .valueToTree(PolicyForm.of(Policy.FASTEST))
         .properties()
         .forEach(field -> defaults.put("policy." + field.getKey(), field.getValue()));
     return Map.copyOf(defaults);

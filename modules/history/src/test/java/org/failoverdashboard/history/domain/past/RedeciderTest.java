@@ -45,7 +45,7 @@ class RedeciderTest {
   private static final long MS = 1_000_000;
   private static final Node PRIMARY = node("eu", 1);
   private static final Node STANDBY = node("us", 2);
-  private static final Policy LOSING = PolicyForm.losing(1_000L, 0L, 0L).over(Policy.DEFAULT);
+  private static final Policy LOSING = PolicyForm.losing(1_000L, 0L, 0L).over(Policy.FASTEST);
 
   private final List<DomainEvent> events = new ArrayList<>();
 

@@ -7,13 +7,13 @@ import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The same hours of every day, in UTC: {@code 02:00-04:00}, or over midnight. */
+/** A daily time window in UTC, such as {@code 02:00-04:00}. It may span midnight. */
 public record DailyHours(LocalTime from, LocalTime to) {
   private static final String TIME = "([01]\\d|2[0-3]):[0-5]\\d";
   private static final Pattern FORM = Pattern.compile(TIME + "-" + TIME);
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** Empty where a text says no such hours. */
+  /** Parses a window. Returns empty if the text is not a valid one. */
   public static Optional<DailyHours> of(String text) {
     if (!FORM.matcher(text).matches()) {
       return Optional.empty();
@@ -28,7 +28,7 @@ public record DailyHours(LocalTime from, LocalTime to) {
     return length.isNegative() ? length.plus(DAY) : length;
   }
 
-  /** When those begin that have not ended at that moment. */
+  /** Returns the start of the current window, or of the next one. */
   public Instant beginning(Instant now) {
     Instant today =
         now.atOffset(ZoneOffset.UTC).toLocalDate().atTime(from).toInstant(ZoneOffset.UTC);

@@ -4,43 +4,41 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a cluster's owner wants done, and when. Every limit has a unit in its name or its type;
- * defaults and bounds stand at {@link PolicyField}.
+ * The monitoring and failover settings of one cluster. {@link PolicyField} has the defaults and
+ * limits.
  *
- * @param automaticFailover false: a dead primary is diagnosed and alerted, never replaced without
- *     an operator
- * @param silenceLimit how long a primary that neither answers nor refuses must be silent before it
- *     may be called dead
- * @param observersRequired how many observers must agree that the primary is unusable
- * @param maxLossBytes how many bytes of WAL may be lost by an automatic failover of a cluster whose
- *     loss cannot be excluded by synchronous quorum; 0 refuses any
- * @param coolDown no automatic failover within this time after the last one
- * @param warmUp no automatic failover within this time after the observer's start
+ * @param automaticFailover if false, a dead primary raises an alert and only an operator replaces
+ *     it
+ * @param silenceLimit how long a primary must be unresponsive before it can be declared dead
+ * @param observersRequired how many instances must agree that the primary is unusable
+ * @param maxLossBytes how much WAL an automatic failover may lose when no synchronous quorum rules
+ *     out a loss; 0 allows none
+ * @param coolDown the minimum time between a failover and the next automatic one
+ * @param warmUp the minimum time between the start of an instance and an automatic failover
  * @param probeInterval how often each node is probed
- * @param lagWarning replay lag from which a standby is shown as lagging
- * @param regionOrder region codes, the preferred first; regions not named come last
- * @param writeProbeInterval how often a small write is made on the primary to see that writes come
- *     through; zero for never
- * @param writeStallLimit how long writes may take, or wait for synchronous standbys, before they
- *     are called stalled
- * @param onWritesStalled what is done when the primary answers and its writes do not come through
- * @param onSilenceWithoutQuorum what is done about a primary that fell silent, so that it may still
- *     serve clients of its own, while the standbys that can be cut form no quorum to stop it
- * @param drillsAllowed true: incidents may be caused on purpose, by an order
- * @param slotLimitBytes how much WAL a replication slot may keep for a standby that is away before
- *     it is dropped, so that it fills no disk; 0 for any amount
- * @param approvalRequired true: a failover that somebody orders and that can lose data waits for
- *     the approval of another person; automatic failover never waits for anybody
- * @param approvalMinutes so long it waits before it is not done at all
- * @param objectivePercent for which share of the time the cluster should take writes; reports
- *     measure it against this, and nothing is decided by it
- * @param keepRawDays how long the cluster's samples are kept as they were taken, where that is
- *     longer than the installation keeps all; 0 for no longer
- * @param keepMinutesDays so for what they add up to over minutes
- * @param keepHoursDays so for hours
- * @param home what is done when the primary stands in a region that {@code regionOrder} names after
- *     another one of the cluster's: {@code never} anything, {@code ask} somebody, or a switchover
- *     back within {@link DailyHours}
+ * @param lagWarning the replay lag from which a standby is shown as lagging
+ * @param regionOrder region codes, the preferred first; unlisted regions come last
+ * @param writeProbeInterval how often a test write is made on the primary; zero disables it
+ * @param writeStallLimit how long a write may take before writes count as stalled
+ * @param onWritesStalled the response when the primary responds but writes are stalled
+ * @param onSilenceWithoutQuorum the response to an unresponsive primary whose commits cannot be
+ *     stopped by detaching its standbys
+ * @param drillsAllowed whether operators may run drills
+ * @param slotLimitBytes how much WAL a slot may retain for an unavailable standby before it is
+ *     dropped; 0 means no limit
+ * @param approvalRequired whether a manual failover that can lose data needs a second user's
+ *     approval
+ * @param approvalMinutes how long such a request waits before it expires
+ * @param objectivePercent the availability target; used in reports only
+ * @param keepRawDays retention of raw samples, if longer than the installation's; otherwise 0
+ * @param keepMinutesDays the same for per-minute aggregates
+ * @param keepHoursDays the same for hourly aggregates
+ * @param home when to fail back to the preferred region: {@code never}, {@code ask}, or a {@link
+ *     DailyHours} window
+ * @param profile supplies the defaults of {@code silenceLimit}, {@code shutdownGrace} and {@code
+ *     dataLossDelay}
+ * @param shutdownGrace how long to wait for the primary to return after an orderly shutdown
+ * @param dataLossDelay how long to wait for the primary to return if a failover may lose data
  */
 public record Policy(
     boolean automaticFailover,
@@ -64,9 +62,18 @@ public record Policy(
     int keepRawDays,
     int keepMinutesDays,
     int keepHoursDays,
-    String home) {
+    String home,
+    TimingProfile profile,
+    Duration shutdownGrace,
+    Duration dataLossDelay) {
 
-  public static final Policy DEFAULT = PolicyField.standard();
+  /**
+   * The defaults with the fastest profile. They also complete stored policies that predate a field.
+   */
+  public static final Policy FASTEST = TimingProfile.FASTEST.applyTo(PolicyField.standard());
+
+  /** The policy of a new cluster. */
+  public static final Policy DEFAULT = TimingProfile.BALANCED.applyTo(FASTEST);
 
   public Policy {
     regionOrder = List.copyOf(regionOrder);
@@ -76,7 +83,7 @@ public record Policy(
     return Duration.ofMinutes(approvalMinutes);
   }
 
-  /** A copy with one field changed, given as documents give it. */
+  /** Returns a copy with one field changed. The value has the type used in documents. */
   public Policy with(PolicyField field, Object value) {
     return field.in(this, value);
   }

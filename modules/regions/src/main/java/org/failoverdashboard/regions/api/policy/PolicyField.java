@@ -14,14 +14,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row a field of a policy: its name in documents, what holds where nobody declares it, and
- * between which bounds it may lie. The rows stand in the order of the components of {@link Policy}
- * and of {@link PolicyForm}: whoever adds one adds it there too, and everything that reads, checks,
- * stores or compares policies knows it.
+ * The fields of a policy, with their defaults and limits.
+ *
+ * <p>The constants are in the order of the components of {@link Policy} and {@link PolicyForm}. Add
+ * a new field to all three; validation, storage and comparison then handle it.
  */
 public enum PolicyField {
   AUTOMATIC_FAILOVER(true),
-  SILENCE_LIMIT_MS(500L, 50, Unit.TEN_MINUTES),
+  SILENCE_LIMIT_MS(Unit.SET_BY_PROFILE, 50, Unit.TEN_MINUTES),
   OBSERVERS_REQUIRED(1, 1, 100),
   MAX_LOSS_BYTES(0L, 0, Unit.TEBIBYTE),
   COOL_DOWN_MS(60_000L, 0, 7 * Unit.DAY),
@@ -42,10 +42,14 @@ public enum PolicyField {
   KEEP_RAW_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
   KEEP_MINUTES_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
   KEEP_HOURS_DAYS(0, 0, Unit.TEN_YEARS_OF_DAYS),
-  HOME("never");
+  HOME("never"),
+  PROFILE("balanced"),
+  SHUTDOWN_GRACE_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY),
+  DATA_LOSS_DELAY_MS(Unit.SET_BY_PROFILE, 0, Unit.DAY);
 
-  /** What the bounds are told in. */
+  /** Constants for the defaults and limits. */
   private static final class Unit {
+    static final long SET_BY_PROFILE = 0;
     static final long MINUTE = 60_000;
     static final long TEN_MINUTES = 10 * MINUTE;
     static final long DAY = 24 * 60 * MINUTE;
@@ -67,7 +71,7 @@ public enum PolicyField {
     this.most = most;
   }
 
-  /** In documents, in the database and in the interface. */
+  /** Returns the name used in documents, the database and the API. */
   public String key() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -80,12 +84,12 @@ public enum PolicyField {
     return most;
   }
 
-  /** As it was declared; null where it was not. */
+  /** Returns the declared value, or null if the form omits the field. */
   public @Nullable Object of(PolicyForm form) {
     return Shape.FORM.component(form, ordinal());
   }
 
-  /** Every field as it stands in documents, by its name. */
+  /** Returns all fields by name, with the types used in documents. */
   public static Map<String, Object> all(Policy policy) {
     Map<String, Object> all = new LinkedHashMap<>();
     for (PolicyField field : values()) {
@@ -98,6 +102,7 @@ public enum PolicyField {
     return switch (component(policy, ordinal())) {
       case Duration duration -> duration.toMillis();
       case Response response -> response.word();
+      case TimingProfile profile -> profile.word();
       case Object same -> same;
       case null -> throw new IllegalStateException(this + " has no value");
     };
@@ -107,7 +112,7 @@ public enum PolicyField {
     return make(Shape.POLICY, field -> field.inPolicy(field.standard));
   }
 
-  /** What the form says; where it says nothing, or a word that is none, what the other says. */
+  /** Builds a policy from the form. Missing or unknown values come from {@code otherwise}. */
   static Policy policy(PolicyForm form, Policy otherwise) {
     return make(
         Shape.POLICY,
@@ -143,6 +148,9 @@ public enum PolicyField {
     if (type == Duration.class && declared instanceof Number millis) {
       return Duration.ofMillis(millis.longValue());
     }
+    if (type == TimingProfile.class && declared instanceof String word) {
+      return TimingProfile.of(word);
+    }
     return type == Response.class && declared instanceof String word ? Response.of(word) : declared;
   }
 
@@ -155,7 +163,7 @@ public enum PolicyField {
     return shape.make(Arrays.stream(values()).map(value).toArray());
   }
 
-  /** How a record is taken apart and put together. */
+  /** Reflective access to a record's constructor and components. */
   private record Shape<T extends Record>(
       Constructor<T> constructor, List<Class<?>> types, List<Method> accessors) {
     static final Shape<Policy> POLICY = of(Policy.class);
@@ -171,7 +179,7 @@ public enum PolicyField {
             types,
             components.stream().map(RecordComponent::getAccessor).toList());
       } catch (NoSuchMethodException e) {
-        throw new IllegalStateException("A public record has a public constructor", e);
+        throw new IllegalStateException("The policy record has no public constructor", e);
       }
     }
 
@@ -179,7 +187,7 @@ public enum PolicyField {
       try {
         return accessors.get(position).invoke(record);
       } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("Accessors of a public record only return", e);
+        throw new IllegalStateException("Cannot read a policy component", e);
       }
     }
 
@@ -187,8 +195,7 @@ public enum PolicyField {
       try {
         return constructor.newInstance(values);
       } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException(
-            "Not the values of a policy: " + Arrays.toString(values), e);
+        throw new IllegalStateException("Invalid policy values: " + Arrays.toString(values), e);
       }
     }
   }

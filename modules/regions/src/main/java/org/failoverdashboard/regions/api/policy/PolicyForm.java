@@ -8,9 +8,8 @@ import org.failoverdashboard.regions.domain.PolicyCheck;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A policy as people declare it; what each limit means is told at {@link Policy}. Null means left
- * out: then {@link Policy#DEFAULT} holds. Durations are milliseconds; a {@link Response} is {@code
- * alert} or {@code fail_over}.
+ * A {@link Policy} as written in documents and API requests. A null field takes its default.
+ * Durations are milliseconds; a {@link Response} is {@code alert} or {@code fail_over}.
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record PolicyForm(
@@ -35,7 +34,10 @@ public record PolicyForm(
     @Nullable Integer keepRawDays,
     @Nullable Integer keepMinutesDays,
     @Nullable Integer keepHoursDays,
-    @Nullable String home) {
+    @Nullable String home,
+    @Nullable String profile,
+    @Nullable Long shutdownGraceMs,
+    @Nullable Long dataLossDelayMs) {
 
   /** Nothing declared. */
   public static final PolicyForm EMPTY = PolicyField.empty();
@@ -50,24 +52,28 @@ public record PolicyForm(
     return field.in(this, value);
   }
 
-  /** Nothing declared but what may be lost and for how long nothing is done. */
+  /** Returns a form with the fastest profile, a loss limit, a cool-down and a warm-up. */
   public static PolicyForm losing(
       @Nullable Long maxLossBytes, @Nullable Long coolDownMs, @Nullable Long warmUpMs) {
     return EMPTY
+        .with(PolicyField.PROFILE, TimingProfile.FASTEST.word())
         .with(PolicyField.MAX_LOSS_BYTES, maxLossBytes)
         .with(PolicyField.COOL_DOWN_MS, coolDownMs)
         .with(PolicyField.WARM_UP_MS, warmUpMs);
   }
 
-  /** What is declared; where nothing is, what the other says. Checks nothing. */
+  /**
+   * Fills omitted fields from the declared profile, then from {@code otherwise}. Does not validate.
+   */
   public Policy or(Policy otherwise) {
-    return PolicyField.policy(this, otherwise);
+    TimingProfile declared = TimingProfile.of(profile);
+    return PolicyField.policy(this, declared == null ? otherwise : declared.applyTo(otherwise));
   }
 
   /**
-   * As {@link #or}, but checked.
+   * Validates the form and applies it like {@link #or}.
    *
-   * @throws InvalidInputException with all that is wrong
+   * @throws InvalidInputException listing every invalid field
    */
   public Policy over(Policy otherwise) {
     return PolicyCheck.changed(otherwise, this);

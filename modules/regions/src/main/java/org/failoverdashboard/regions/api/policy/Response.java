@@ -3,14 +3,14 @@ package org.failoverdashboard.regions.api.policy;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** What a policy says is done where a failover may help and cannot be proved to do no harm. */
+/** The policy's choice for a failure in which a failover may help but is not provably safe. */
 public enum Response {
-  /** An operator is told, and decides. */
+  /** Raise an alert and let an operator decide. */
   ALERT,
-  /** The program fails over by itself. */
+  /** Fail over automatically. */
   FAIL_OVER;
 
-  /** As documents write it; null for a word that is none of them. */
+  /** Parses the name used in documents. Returns null for an unknown name. */
   public static @Nullable Response of(@Nullable String word) {
     for (Response response : values()) {
       if (response.word().equals(word)) {

@@ -1,0 +1,64 @@
+package org.failoverdashboard.regions.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.failoverdashboard.regions.domain.Inventories.orders;
+
+import java.util.List;
+import org.failoverdashboard.regions.api.edits.ClusterForm;
+import org.failoverdashboard.regions.api.edits.InventoryForm;
+import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.PolicyField;
+import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.junit.jupiter.api.Test;
+
+class TimingProfileTest {
+  private static Policy read(PolicyForm form, DeclaredInventory stored) {
+    var document = new InventoryForm(null, List.of(new ClusterForm("new", form, null, null, null)));
+    return DocumentCheck.read(document, stored, new Findings("")).clusters().getFirst().policy();
+  }
+
+  private static Policy ofNewCluster(PolicyForm form) {
+    return read(form, orders().inventory());
+  }
+
+  @Test
+  void newClusterIsBalanced() {
+    assertThat(PolicyField.all(ofNewCluster(PolicyForm.EMPTY)))
+        .containsEntry("profile", "balanced")
+        .containsEntry("silence_limit_ms", 3_000L)
+        .containsEntry("shutdown_grace_ms", 30_000L)
+        .containsEntry("data_loss_delay_ms", 10_000L);
+  }
+
+  @Test
+  void declaredDelayOverridesTheProfile() {
+    PolicyForm form =
+        PolicyForm.EMPTY
+            .with(PolicyField.PROFILE, "fastest")
+            .with(PolicyField.SHUTDOWN_GRACE_MS, 7);
+    assertThat(ofNewCluster(form)).isEqualTo(Policy.FASTEST.with(PolicyField.SHUTDOWN_GRACE_MS, 7));
+  }
+
+  @Test
+  void changingOnlyTheProfileOfAnExportChangesTheDelays() {
+    assertThat(ofNewCluster(PolicyForm.of(Policy.FASTEST).with(PolicyField.PROFILE, "balanced")))
+        .isEqualTo(Policy.DEFAULT);
+  }
+
+  @Test
+  void documentWithoutProfileKeepsTheStoredOne() {
+    var cluster = new ClusterForm("new", PolicyForm.of(Policy.FASTEST), null, null, null);
+    DeclaredInventory stored =
+        DocumentCheck.read(
+            new InventoryForm(null, List.of(cluster)), orders().inventory(), new Findings(""));
+    assertThat(read(PolicyForm.EMPTY, stored)).isEqualTo(Policy.FASTEST);
+  }
+
+  @Test
+  void rejectsUnknownProfile() {
+    assertThatThrownBy(
+            () -> PolicyForm.EMPTY.with(PolicyField.PROFILE, "slow").over(Policy.DEFAULT))
+        .hasMessageContaining("must be balanced or fastest");
+  }
+}
