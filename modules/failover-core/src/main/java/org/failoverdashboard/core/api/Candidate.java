@@ -5,13 +5,12 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that might become the primary.
+ * A standby that is considered for promotion.
  *
- * @param position the end of the WAL it holds
- * @param synchronous it counts for the primary's synchronous commits
- * @param blockedBy why it may not be promoted; null when it may
- * @param heldUpBy what would keep it in recovery when promoted, a clause; null when nothing is
- *     known to
+ * @param position the end of its WAL
+ * @param synchronous whether it counts toward the primary's synchronous commits
+ * @param blockedBy why it must not be promoted; null if it is eligible
+ * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
  */
 public record Candidate(
     Node node,
@@ -24,7 +23,7 @@ public record Candidate(
     return blockedBy == null;
   }
 
-  /** This candidate, that may not be promoted for that reason; null when it may. */
+  /** Returns a copy that is ineligible for the given reason, or eligible if the reason is null. */
   public Candidate barred(@Nullable String why) {
     return new Candidate(node, position, timeline, synchronous, why, heldUpBy);
   }

@@ -6,18 +6,18 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What else a decision depends on, beside what was observed of the cluster.
+ * The inputs of a failover decision other than the cluster's observations.
  *
- * @param leading this observer holds the lease
- * @param controlDatabaseUp the control database answered lately
- * @param failoverRunning a failover of this cluster has begun and not ended
- * @param sinceStart how long this observer has been watching
- * @param sinceLastFailover since the cluster's last failover ended; null when there was none
- * @param storm while the storm brake is on; null when it is off or was released
- * @param order of an operator, to be carried out now; null when there is none
- * @param unfenced old primaries of this cluster that take writes and let nobody stop that
- * @param electors how many observers can be asked what they see, where others were lost together
- *     with the primary's region; null while nobody is excused
+ * @param leading whether this instance holds the leader lease
+ * @param controlDatabaseUp whether the control database responded recently
+ * @param failoverRunning whether a failover of this cluster is in progress
+ * @param sinceStart how long this instance has been monitoring
+ * @param sinceLastFailover the time since the last failover ended; null if there was none
+ * @param storm the mass failure that tripped the circuit breaker; null if it is not tripped
+ * @param order the manual failover request to evaluate; null if there is none
+ * @param unfenced the former primaries that accept writes and could not be fenced
+ * @param electors how many instances can still vote after others were lost with the primary's
+ *     region; null if all are expected to vote
  */
 public record Circumstances(
     boolean leading,
@@ -33,7 +33,7 @@ public record Circumstances(
     unfenced = List.copyOf(unfenced);
   }
 
-  /** Where every old primary could be fenced. */
+  /** Creates a context with no unfenced former primary. */
   public Circumstances(
       boolean leading,
       boolean controlDatabaseUp,
@@ -54,12 +54,12 @@ public record Circumstances(
         null);
   }
 
-  /** How many observers have to agree, where the policy asks for so many. */
+  /** Returns the number of votes required: the policy's value, capped at the remaining voters. */
   public int required(int observers) {
     return electors == null ? observers : Math.min(observers, electors);
   }
 
-  /** These circumstances with an operator's order. */
+  /** Returns a copy with a manual failover request. */
   public Circumstances ordered(Order given) {
     return new Circumstances(
         leading,
@@ -73,7 +73,7 @@ public record Circumstances(
         electors);
   }
 
-  /** These circumstances after so long, if nothing else happens. */
+  /** Returns a copy in which the given time has passed. */
   public Circumstances after(Duration time) {
     return new Circumstances(
         leading,
@@ -87,10 +87,7 @@ public record Circumstances(
         electors);
   }
 
-  /**
-   * These circumstances, were this observer the one that leads: for what is asked without being
-   * done.
-   */
+  /** Returns a copy in which this instance is the leader, for dry runs. */
   public Circumstances ifLeading() {
     return new Circumstances(
         true,
@@ -104,7 +101,7 @@ public record Circumstances(
         electors);
   }
 
-  /** These circumstances, were the control database gone. */
+  /** Returns a copy in which the control database is unavailable. */
   public Circumstances ifControlDatabaseLost() {
     return new Circumstances(
         leading,
@@ -118,7 +115,7 @@ public record Circumstances(
         electors);
   }
 
-  /** These circumstances, were so many clusters failing together; null for no storm. */
+  /** Returns a copy with the given mass failure; null for none. */
   public Circumstances inStorm(@Nullable Storm supposed) {
     return new Circumstances(
         leading,
@@ -133,9 +130,9 @@ public record Circumstances(
   }
 
   /**
-   * An old primary that takes writes and could not be fenced a moment ago.
+   * A former primary that accepts writes and whose last fencing attempt failed.
    *
-   * @param why in the words of its server
+   * @param why the server's error message
    */
   public record Unfenced(NodeId node, String why) {}
 }

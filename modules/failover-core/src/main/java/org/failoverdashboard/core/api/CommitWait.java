@@ -7,15 +7,14 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * What the old primary's commits waited for before they were acknowledged, as last seen.
+ * The synchronous commit settings of a primary, as last observed.
  *
- * @param standbyNames its setting {@code synchronous_standby_names}
- * @param level its setting {@code synchronous_commit}; empty when it was never seen, and {@link
- *     #LATELY} where its standbys may lack what it acknowledged before it waited for them
- * @param receivers the {@code application_name} of every receiver it had, repeated ones repeated
- * @param names under which each node's receiver reports, where that is known
- * @param exempt those whose commits do not wait for a standby's disk all the same, as {@code ALTER}
- *     names them
+ * @param standbyNames its {@code synchronous_standby_names}
+ * @param level its {@code synchronous_commit}; empty if it was never observed, or {@link #LATELY}
+ * @param receivers the {@code application_name} of each connected receiver, including duplicates
+ * @param names the {@code application_name} of each node, where known
+ * @param exempt the roles, databases and subscriptions whose commits do not wait for a standby to
+ *     flush, named as in {@code ALTER}
  */
 public record CommitWait(
     String standbyNames,
@@ -23,7 +22,7 @@ public record CommitWait(
     List<String> receivers,
     Map<NodeId, String> names,
     List<String> exempt) {
-  /** Its commits have not waited as they do for long enough to tell who holds the earlier ones. */
+  /** The settings changed recently, so the synchronous standbys may lack earlier commits. */
   public static final String LATELY = "lately";
 
   /** The primary was never seen. */
@@ -35,17 +34,17 @@ public record CommitWait(
     exempt = List.copyOf(exempt);
   }
 
-  /** Where every receiver reports under its node's name, and nobody is exempt. */
+  /** Creates settings with no exemptions, in which every receiver uses its node's name. */
   public CommitWait(String standbyNames, String level, List<String> receivers) {
     this(standbyNames, level, receivers, Map.of(), List.of());
   }
 
-  /** Those of the exempt who are acknowledged also while no standby answers. */
+  /** Returns the exemptions whose commits are acknowledged even when no standby responds. */
   public List<String> waitingForNobody() {
     return ServerSettings.waitingForNobody(exempt);
   }
 
-  /** The name under which a node's receiver reports; the inventory's where it is not known. */
+  /** Returns the node's {@code application_name}, or its inventory name if that is unknown. */
   public String nameOf(Node node) {
     return names.getOrDefault(node.id(), node.name());
   }

@@ -9,15 +9,15 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to do, and everything that led there.
+ * The action that the rules chose for a cluster, with its reasons.
  *
- * @param rule id of the row of the rule table that matched
- * @param reason a sentence that says why, with names and figures
- * @param subject the node to adopt, to fence, or to switch over to; null otherwise
- * @param candidates in the order in which they would be promoted, the barred ones last
- * @param loss of promoting the first candidate; null when there is none
- * @param vetoes of all guards, whether or not it came to them
- * @param lifted those that an operator's order lifted
+ * @param rule the id of the rule that matched
+ * @param reason the explanation for users
+ * @param subject the node to adopt, fence or switch over to; otherwise null
+ * @param candidates in promotion order, with the ineligible ones last
+ * @param loss the possible data loss of promoting the first candidate; null without a candidate
+ * @param vetoes the vetoes of all guards, even if an earlier rule matched
+ * @param lifted the vetoes that an operator overrode
  */
 public record Decision(
     String rule,
@@ -36,17 +36,17 @@ public record Decision(
     votes = List.copyOf(votes);
   }
 
-  /** Who would be promoted, were it for the candidates alone; empty when nobody may be. */
+  /** Returns the best eligible candidate, regardless of guards. */
   public Optional<Candidate> first() {
     return candidates.stream().filter(Candidate::eligible).findFirst();
   }
 
-  /** Why the first candidate goes before the next one, a sentence; null without another one. */
+  /** Explains why the first candidate ranks above the second; null if there is no second. */
   public @Nullable String whyFirst(Policy policy) {
     return Candidates.whyFirst(candidates, policy);
   }
 
-  /** What keeps it from doing what was ordered, and the ways past it. */
+  /** Returns what blocks the requested operation, with remedies. */
   public List<Obstacle> obstacles() {
     return Obstacles.of(this);
   }

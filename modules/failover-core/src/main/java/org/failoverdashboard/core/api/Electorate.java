@@ -10,19 +10,18 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as it stood when its primary was last seen: what a promotion is judged by. Made once
- * when a failover begins and stored with it, so that whoever carries it on judges by the same.
+ * The state of a cluster when its primary was last observed, against which candidates are
+ * evaluated. It is stored when a failover starts, so that a resumed failover uses the same facts.
  *
- * @param oldPrimary the primary to be replaced
- * @param database its system identifier, which all copies of its database share; empty when nobody
- *     knows it
- * @param position where the primary was last seen; of a primary never seen the furthest that any
- *     standby holds
- * @param timeline the primary's; of a primary never seen the latest of its standbys
- * @param waited what the primary's commits waited for
- * @param mayLive nothing proves that the primary has ended: it may still take writes of clients
- *     that reach it
- * @param order the operator's order that the failover carries out; null when nobody ordered it
+ * @param oldPrimary the primary to replace
+ * @param database its system identifier; empty if unknown
+ * @param position its last observed WAL position; if it was never observed, the highest of any
+ *     standby
+ * @param timeline its timeline; if it was never observed, the latest of any standby
+ * @param waited its synchronous commit settings
+ * @param mayLive true unless the primary is proven to have stopped; clients may still be writing to
+ *     it
+ * @param order the manual failover request; null for an automatic failover
  */
 public record Electorate(
     Cluster cluster,
@@ -34,7 +33,7 @@ public record Electorate(
     boolean mayLive,
     @Nullable Order order) {
 
-  /** Where nobody knows which servers hold copies of its database. */
+  /** Creates a topology whose system identifier is unknown. */
   public Electorate(
       Cluster cluster,
       NodeId oldPrimary,
@@ -51,12 +50,12 @@ public record Electorate(
     return database.isEmpty() || database.equals(systemIdentifier);
   }
 
-  /** Every node of the cluster but the old primary. */
+  /** Returns every node except the former primary. */
   public List<Node> standbys() {
     return cluster.nodes().stream().filter(node -> !node.id().equals(oldPrimary)).toList();
   }
 
-  /** This electorate, with these nodes in maintenance: they are not acted on. */
+  /** Returns a copy with the given nodes in maintenance, so that no step changes them. */
   public Electorate sparing(Set<NodeId> nodes) {
     return new Electorate(
         cluster.maintaining(nodes),
@@ -69,28 +68,28 @@ public record Electorate(
         order);
   }
 
-  /** This electorate while exactly these regions are closed. */
+  /** Returns a copy in which exactly the given regions are closed. */
   public Electorate closing(Set<String> regions) {
     return new Electorate(
         cluster.closing(regions), oldPrimary, database, position, timeline, waited, mayLive, order);
   }
 
-  /** This electorate, judged by somebody who knows now whether the old primary may live. */
+  /** Returns a copy with a new value of {@link #mayLive}. */
   public Electorate knowing(boolean lives) {
     return new Electorate(cluster, oldPrimary, database, position, timeline, waited, lives, order);
   }
 
-  /** The old primary; empty when it must not be acted on: it is in maintenance, or unknown. */
+  /** Returns the former primary, unless it is unknown or in maintenance. */
   public Optional<Node> touchablePrimary() {
     return cluster.node(oldPrimary).filter(node -> !node.maintenance());
   }
 
-  /** The old primary's name; it never counts for its own commits. */
+  /** Returns the former primary's name, or an empty string if it is unknown. */
   public String oldPrimaryName() {
     return cluster.node(oldPrimary).map(Node::name).orElse("");
   }
 
-  /** Whether the order, if there is one, lifts that guard or rule. */
+  /** Whether a manual request overrides the given guard or rule. */
   public boolean lifted(String id) {
     return Order.lifted(order, id);
   }

@@ -5,36 +5,36 @@ package org.failoverdashboard.core.api;
  * incident.<name in lower case>} in the cluster's stream, with the incident's id.
  */
 public enum IncidentPhase {
-  /** A person ordered a switchover, and it begins. */
+  /** A requested switchover has started. */
   ORDERED,
-  /** The primary takes no more writes, since it is to be switched over; its outage begins. */
+  /** The primary stopped accepting writes for a switchover. The outage starts here. */
   QUIESCED,
-  /** The primary stopped being usable from here; the clock of the RTO starts. */
+  /** This instance can no longer use the primary. The recovery time is measured from here. */
   SUSPECTED,
-  /** Proof: nobody can use it. */
+  /** The failure of the primary is confirmed. */
   CONFIRMED,
-  /** The old primary was made unable to acknowledge writes, or proved unable. */
+  /** The former primary can no longer acknowledge writes. */
   FENCED,
-  /** The old primary may still acknowledge writes, which the policy allows to lose. */
+  /** The former primary may still acknowledge writes, and the policy accepts their loss. */
   NOT_FENCED,
   /** A standby has left recovery. */
   PROMOTED,
   /** A real write was acknowledged by the new primary. */
   WRITABLE,
-  /** The new primary writes; its commits wait for a synchronous standby that is not there yet. */
+  /** The new primary accepts writes, but its commits are waiting for a synchronous standby. */
   AWAITING_STANDBY,
   /** The control database and load balancers name the new primary. */
   PUBLISHED,
   /** Every other reachable standby streams on the new timeline. */
   STREAMING_AGAIN,
-  /** The old primary streams as a standby too. */
+  /** The former primary is streaming as a standby. */
   REJOINED,
-  /** A switchover was given up; the primary takes writes as before. */
+  /** The switchover was rolled back, and the primary accepts writes again. */
   RESTORED,
-  /** The primary came back by itself before anything was done. */
+  /** The primary recovered before any action was taken. */
   RECOVERED,
-  /** Nothing could be done; an operator is needed. The reason says why. */
+  /** The failover is blocked and needs an operator. The event gives the reason. */
   BLOCKED,
-  /** Its cluster was deleted before it ended; nothing that is told later opens it again. */
+  /** The cluster was deleted during the incident. Later events do not reopen it. */
   CLOSED
 }

@@ -6,18 +6,17 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.text.Amounts;
 
-/** What a promotion may lose of what the old primary had acknowledged. */
+/** An estimate of the acknowledged commits that a promotion may lose. */
 public sealed interface Loss {
-  /** Nothing: the new primary has everything that the old one wrote, as after a switchover. */
+  /** No loss: the new primary has all WAL of the former primary, as after a switchover. */
   record None() implements Loss {}
 
   /**
-   * Only what did not wait for a standby: every commit that did is on a node whose position was
-   * read (R + W &gt; N). Any session may turn waiting off for itself, or end its wait, and no
-   * server tells of that (PostgreSQL manual, 19.5.1 and 26.2.8); so this is the most that can be
-   * said.
+   * Only asynchronous commits can be lost: every synchronous commit is on a node whose position was
+   * read (R + W &gt; N). No stronger guarantee is possible, because any session can disable or
+   * cancel its wait undetected (PostgreSQL manual, 19.5.1 and 26.2.8).
    *
-   * @param knownBytes as of {@link AtRisk}; 0 where nobody is known to be exempt
+   * @param knownBytes as in {@link AtRisk}; 0 if no exemption is known
    */
   record Unwaited(long knownBytes, List<String> exempt) implements Loss {
     public Unwaited {
@@ -26,15 +25,15 @@ public sealed interface Loss {
   }
 
   /**
-   * It cannot be excluded.
+   * Data loss cannot be ruled out.
    *
-   * @param knownBytes WAL in bytes the primary was known to have written beyond the candidate; what
-   *     it wrote after it was last seen comes on top
-   * @param why why the quorum does not exclude it
+   * @param knownBytes the WAL that the candidate is known to lack; the primary may have written
+   *     more after its last probe
+   * @param why why the quorum does not rule out a loss
    */
   record AtRisk(long knownBytes, String why) implements Loss {}
 
-  /** In bytes; 0 when none are known. */
+  /** Returns the known loss in bytes; 0 if none is known. */
   default long bytes() {
     return switch (this) {
       case None _ -> 0;
@@ -43,25 +42,25 @@ public sealed interface Loss {
     };
   }
 
-  /** Those who are set not to wait for a standby, as {@code ALTER} names them. */
+  /** Returns the roles, databases and subscriptions that are exempt from synchronous commit. */
   default List<String> exempt() {
     return List.of();
   }
 
-  /** Whether something may be lost that its owner meant to be safe. */
+  /** Whether commits may be lost that did not opt out of synchronous commit. */
   default boolean isAtRisk() {
     return this instanceof AtRisk;
   }
 
-  /** Whether all that was acknowledged is proved to be kept, but for sessions that nobody knows. */
+  /** Whether data loss is ruled out, except for sessions that opted out undetected. */
   default boolean isExcluded() {
     return !isAtRisk() && exempt().isEmpty();
   }
 
   /**
-   * Why the old primary may go on acknowledging clients once its standbys are cut from it, a
-   * clause; empty where that stops them. A subscription is no client: it waits for nobody unless it
-   * is told to (PostgreSQL manual, CREATE SUBSCRIPTION, {@code synchronous_commit}).
+   * Returns a clause that says why the former primary could still acknowledge commits after its
+   * standbys are detached; empty if it could not. Subscriptions are ignored: they are not clients,
+   * and they commit asynchronously by default (PostgreSQL manual, CREATE SUBSCRIPTION).
    */
   default Optional<String> whyUnstopped() {
     return switch (this) {
@@ -72,23 +71,25 @@ public sealed interface Loss {
                       .filter(owner -> !owner.startsWith("SUBSCRIPTION "))
                       .collect(Collectors.joining(", ")))
               .filter(owners -> !owners.isEmpty())
-              .map(owners -> "these do not wait for a standby: " + owners);
+              .map(owners -> "synchronous commit is disabled for " + owners);
       case AtRisk risk -> Optional.of(risk.why());
     };
   }
 
-  /** A sentence for people. */
+  /** Describes the estimate for users. */
   default String sentence() {
     return switch (this) {
-      case None _ -> "nothing acknowledged is lost";
+      case None _ -> "no acknowledged commit is lost";
       case Unwaited(long _, List<String> exempt) when exempt.isEmpty() ->
-          "nothing acknowledged is lost, unless a session chose not to wait for a standby";
+          "no acknowledged commit is lost, unless a session opted out of synchronous commit";
       case Unwaited(long _, List<String> exempt) ->
-          "nothing acknowledged is lost, except to those who do not wait for a standby: "
+          "no acknowledged commit is lost, except where synchronous commit is reduced"
+              + " or disabled: "
               + String.join(", ", exempt);
-      case AtRisk risk when risk.knownBytes() == 0 -> "an unknown amount is at risk: " + risk.why();
+      case AtRisk risk when risk.knownBytes() == 0 ->
+          "an unknown amount of data is at risk: " + risk.why();
       case AtRisk risk ->
-          "at least " + Amounts.bytes(risk.knownBytes()) + " at risk: " + risk.why();
+          "at least " + Amounts.bytes(risk.knownBytes()) + " of WAL is at risk: " + risk.why();
     };
   }
 }

@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps an order from being carried out, and the ways past it.
+ * A condition that blocks a requested operation, with the ways to resolve or override it.
  *
- * @param id of the guard, the rule or the check
- * @param reason a sentence with names and figures
- * @param remedy what ends it, in words; null where there is nothing to add
- * @param lift what an order names to lift it, out of {@link Order#LIFTABLE}; null when none may
- * @param risk what whoever lifts it takes upon them, in words; null when no order may
- * @param acts what can be ordered or done instead, the first the best
+ * @param id the id of the guard, rule or check
+ * @param reason the explanation for users
+ * @param remedy how to resolve it; null if there is nothing to add
+ * @param lift the override to request, from {@link Order#LIFTABLE}; null if there is none
+ * @param risk the risk of the override; null if there is no override
+ * @param acts alternative actions, best first
  */
 public record Obstacle(
     String id,
@@ -21,18 +21,18 @@ public record Obstacle(
     @Nullable String risk,
     List<Act> acts) {
 
-  /** Something else that a person can do about it. */
+  /** An action that an operator can take to resolve an obstacle. */
   public enum Act {
-    /** Let the cluster's automatic actions go on. */
+    /** Resume the paused cluster. */
     RESUME,
     END_MAINTENANCE,
     SWITCH_OVER,
     FAIL_OVER,
-    /** Say which of several nodes is the primary. */
+    /** Choose which of several nodes is the primary. */
     NAME_PRIMARY,
-    /** On the standby's own host. */
+    /** Start a standby on its host. */
     START_STANDBY,
-    /** Let the primary confirm commits that no standby holds. */
+    /** Let the primary acknowledge commits without a standby. */
     COMMIT_ALONE
   }
 

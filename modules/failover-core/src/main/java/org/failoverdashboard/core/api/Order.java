@@ -6,18 +6,18 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A failover that an operator ordered, and what the operator took upon them. It is decided by the
- * same rules as any other: what is not lifted still forbids it, and some things cannot be lifted.
+ * An operator's request for a failover, with the overrides that the operator accepted. The normal
+ * rules apply: any guard that is not overridden still blocks the failover.
  *
- * @param reason the operator's own words
- * @param target the only standby to promote; null for the best one
- * @param lifts ids of guards and rules that shall not stand in the way, out of {@link #LIFTABLE}
+ * @param reason the reason that the operator entered
+ * @param target the standby to promote; null for the best candidate
+ * @param lifts the ids of the guards and rules to override, from {@link #LIFTABLE}
  */
 public record Order(Actor actor, String reason, @Nullable NodeId target, Set<String> lifts) {
   /**
-   * What an order may lift. Not to be lifted are competing primaries, a primary that takes writes
-   * (a switchover is for that), a failover that already runs, a control database that is down, a
-   * pause and a maintenance: those have their own way to be ended.
+   * The guards and rules that a request can override. The others must be resolved instead:
+   * competing primaries, a primary that accepts writes (use a switchover), a running failover, an
+   * unavailable control database, a pause and maintenance.
    */
   public static final Set<String> LIFTABLE =
       Set.of(
@@ -34,25 +34,26 @@ public record Order(Actor actor, String reason, @Nullable NodeId target, Set<Str
           "no-room",
           "silent-without-quorum");
 
-  /** Lifted by every order: that it is ordered is all that was missing. */
+  /** The guard that every manual request overrides implicitly. */
   private static final String MISSING_ORDER = "automatic-failover-off";
 
   /**
-   * @throws IllegalArgumentException when it would lift what no order may
+   * @throws IllegalArgumentException if an id cannot be overridden
    */
   public Order {
     lifts = Set.copyOf(lifts);
     if (!LIFTABLE.containsAll(lifts)) {
-      throw new IllegalArgumentException("an order may lift " + LIFTABLE + ", not " + lifts);
+      throw new IllegalArgumentException(
+          "a request can override only " + LIFTABLE + ", not " + lifts);
     }
   }
 
-  /** Whether it lifts that guard or rule. */
+  /** Whether this request overrides the given guard or rule. */
   public boolean lifts(String id) {
     return id.equals(MISSING_ORDER) || lifts.contains(id);
   }
 
-  /** Whether there is an order and it lifts that guard or rule. */
+  /** Whether the request is present and overrides the given guard or rule. */
   public static boolean lifted(@Nullable Order order, String id) {
     return order != null && order.lifts(id);
   }

@@ -1,30 +1,30 @@
 package org.failoverdashboard.core.api;
 
-/** What to do about a cluster. */
+/** The action that a decision prescribes for a cluster. */
 public enum Outcome {
-  /** All is well. */
+  /** No action is needed. */
   NOTHING,
-  /** Something is wrong that no failover would mend; it is shown, and nothing is done. */
+  /** Report the problem and keep monitoring; a failover would not fix it. */
   WATCH,
-  /** The primary is suspected: look at the standbys now, they decide. */
+  /** Probe the standbys now to confirm a suspected primary failure. */
   ASK_WITNESSES,
-  /** Publish the node that takes writes as the primary. */
+  /** Publish the node that accepts writes as the primary. */
   ADOPT,
   /**
-   * Give the published primary its writers back, which a switchover took that has ended; or, when
-   * somebody ordered it, let its commits go on without a standby.
+   * Re-enable writes on a primary that a finished switchover left quiesced, or, on request, let it
+   * commit without a standby.
    */
   RELEASE,
-  /** Make a node read-only that takes writes and is not the primary. */
+  /** Fence a node that accepts writes but is not the primary. */
   FENCE,
   /** Promote a standby. */
   FAIL_OVER,
-  /** Make a standby the primary in place of one that does well; only when somebody ordered it. */
+  /** Replace a healthy primary with a standby, on request only. */
   SWITCH_OVER,
-  /** A failover is called for and may not or cannot happen; an operator is needed. */
+  /** Action is needed but is unsafe or impossible, so an operator must intervene. */
   REFUSE;
 
-  /** Whether something is changed on servers, and not in the program's records alone. */
+  /** Whether the action changes monitored servers, and not only the control database. */
   public boolean touchesServers() {
     return switch (this) {
       case FAIL_OVER, FENCE, RELEASE, SWITCH_OVER -> true;

@@ -9,27 +9,26 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Patroni says of a cluster (its documentation, "Patroni REST API", {@code GET /cluster}).
+ * The state of a cluster as reported by Patroni's {@code GET /cluster}.
  *
- * @param paused it promotes nobody by itself (its documentation, "Pause/Resume mode for the
- *     cluster")
- * @param silence why nobody answered, in words; null where somebody did
+ * @param paused whether Patroni is in maintenance mode and does not fail over automatically
+ * @param silence why the Patroni API did not respond; null if it did
  */
 public record PatroniCluster(boolean paused, List<Member> members, @Nullable String silence) {
   private static final Set<String> LEADERS = Set.of("leader", "standby_leader");
 
   /**
-   * One that does what it is there for. Patroni 3.0 calls a standby that streams running; later
-   * ones say of one with a restore_command whose leader is lost that it is in archive recovery.
+   * The healthy member states. Patroni 3.0 reports a streaming standby as running. Later versions
+   * report archive recovery for a standby that has a restore_command and has lost its leader.
    */
   private static final Set<String> WELL = Set.of("running", "streaming", "in archive recovery");
 
   /**
-   * A server as Patroni knows it.
+   * A member of a Patroni cluster.
    *
-   * @param address where its clients reach it; null where Patroni does not say
-   * @param pendingRestart a setting was changed that counts only after a restart
-   * @param barred its tags let nobody promote it
+   * @param address its client address; null if Patroni does not report one
+   * @param pendingRestart whether a changed setting requires a restart
+   * @param barred whether its tags exclude it from promotion
    */
   public record Member(
       String name,
@@ -38,7 +37,7 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
       @Nullable HostPort address,
       boolean pendingRestart,
       boolean barred) {
-    /** Without such tags. */
+    /** Creates a member whose tags allow promotion. */
     public Member(
         String name,
         String role,
@@ -56,7 +55,7 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
       return LEADERS.contains(role);
     }
 
-    /** One that the leader's commits wait for. */
+    /** Whether this is a synchronous standby. */
     public boolean synchronous() {
       return role.equals("sync_standby");
     }
@@ -78,7 +77,7 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
     return members.stream().filter(Member::leads).findFirst();
   }
 
-  /** The node that leads, as it is declared. */
+  /** Returns the inventory node of the Patroni leader. */
   public Optional<Node> leader(Cluster cluster) {
     return leader()
         .flatMap(leader ->
@@ -87,12 +86,12 @@ public record PatroniCluster(boolean paused, List<Member> members, @Nullable Str
                 .findFirst());
   }
 
-  /** Whether it follows a server outside (its documentation, "Standby cluster"). */
+  /** Whether this is a Patroni standby cluster, which replicates from an external server. */
   public boolean standbyCluster() {
     return leader().filter(it -> it.role().equals("standby_leader")).isPresent();
   }
 
-  /** By its address, and where that is written in another way by its name. */
+  /** Finds the member for a node by address, or failing that by name. */
   public Optional<Member> member(Node node) {
     return members.stream()
         .filter(member -> member.isAt(node.address()) || member.isAt(node.replicationAddress()))

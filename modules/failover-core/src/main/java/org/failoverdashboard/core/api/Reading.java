@@ -7,16 +7,15 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a standby stands after it was cut from its upstream.
+ * The WAL position of a standby after it was detached from its upstream.
  *
- * @param position the end of the WAL it holds, as far as that was read
- * @param timeline the highest it was ever seen on
- * @param replayPaused it would not end its recovery when promoted
- * @param extent whether that is all it holds, and all it ever held
- * @param heldUpBy what would keep it in recovery when promoted, a clause; null when nothing is
- *     known to
- * @param receivesFrom the sender of a receiver that has not ended yet: it does only when the replay
- *     asks for more WAL; null when it can receive nothing more
+ * @param position the end of its WAL, as far as is known
+ * @param timeline the highest timeline that it was observed on
+ * @param replayPaused whether WAL replay is paused
+ * @param extent whether the position covers everything that it has confirmed
+ * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
+ * @param receivesFrom the upstream of a WAL receiver that is still running, which stops only when
+ *     replay requests more WAL; null if no more WAL can arrive
  */
 public record Reading(
     Node node,
@@ -27,17 +26,17 @@ public record Reading(
     @Nullable String heldUpBy,
     @Nullable HostPort receivesFrom) {
 
-  /** How much of what a standby has confirmed its position tells. */
+  /** How much of a standby's confirmed WAL its position covers. */
   public enum Extent {
     /** All of it. */
     WHOLE,
-    /** Less: since its server was started it has not come to the end of its own WAL yet. */
+    /** Only part: the standby is still replaying its local WAL after a restart. */
     REPLAYING,
-    /** Less: it once held more, and has lost it. */
+    /** Only part: the standby has lost WAL that it had before. */
     LESS_THAN_BEFORE
   }
 
-  /** One that can receive nothing more. */
+  /** Creates the position of a standby that can receive no more WAL. */
   public Reading(
       Node node,
       Lsn position,
@@ -48,7 +47,7 @@ public record Reading(
     this(node, position, timeline, replayPaused, extent, heldUpBy, null);
   }
 
-  /** One that was read as a whole, and that nothing holds up. */
+  /** Creates a complete position of a standby that can be promoted without delay. */
   public Reading(Node node, Lsn position, int timeline, boolean replayPaused) {
     this(node, position, timeline, replayPaused, Extent.WHOLE, null);
   }
@@ -58,21 +57,23 @@ public record Reading(
     return extent == Extent.WHOLE;
   }
 
-  /** Whether a promotion would have to wait: sessions that hold it up it ends by itself. */
+  /**
+   * Whether a promotion would be delayed. Conflicting sessions do not count: they are terminated.
+   */
   public boolean staysInRecovery() {
     return heldUpBy != null && !heldUpBy.equals(Recovery.BY_SESSIONS);
   }
 
   /**
-   * Whether it would stream from another primary soon. Its replay starts the receiver, once it asks
-   * for more WAL than there is (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}):
-   * not while it is paused or late on purpose. Sessions in its way are ended.
+   * Whether the standby would stream from a new primary promptly. The WAL receiver starts only when
+   * replay runs out of WAL (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}), so
+   * paused or delayed replay prevents it. Conflicting sessions are terminated.
    */
   public boolean turnsSoon() {
     return !replayPaused && !Recovery.isDelay(heldUpBy);
   }
 
-  /** This reading, of a standby that is known to have held that much: less is not all. */
+  /** Marks this position as incomplete if it is behind one that the standby reached earlier. */
   public Reading ofOneThatHeld(Lsn before) {
     return whole() && position.compareTo(before) < 0
         ? new Reading(
@@ -80,7 +81,7 @@ public record Reading(
         : this;
   }
 
-  /** This reading, counted as one of another timeline. */
+  /** Returns a copy on the given timeline. */
   public Reading onTimeline(int other) {
     return new Reading(node, position, other, replayPaused, extent, heldUpBy, receivesFrom);
   }

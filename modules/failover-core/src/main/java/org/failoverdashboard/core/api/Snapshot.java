@@ -18,10 +18,10 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything one decision is made from.
+ * All inputs of one failover decision.
  *
- * @param votes of all observers heard lately, this one's included
- * @param nowNanos this observer's monotonic clock, against which the observations' ages count
+ * @param votes the recent votes of all instances, including this one
+ * @param nowNanos this instance's monotonic clock, from which the observations' ages are computed
  */
 public record Snapshot(
     ClusterObservations observations,
@@ -33,17 +33,17 @@ public record Snapshot(
     votes = List.copyOf(votes);
   }
 
-  /** What to do about it: the first row of the {@link RuleTable} that matches. */
+  /** Returns the decision of the first matching rule in the {@link RuleTable}. */
   public Decision decide() {
     return RuleTable.decide(Facts.of(this));
   }
 
-  /** This snapshot with an operator's order. */
+  /** Returns a copy with a manual failover request. */
   public Snapshot ordered(Order order) {
     return new Snapshot(observations, diagnosis, votes, circumstances.ordered(order), nowNanos);
   }
 
-  /** This snapshot while exactly these regions are closed: nothing there may be promoted. */
+  /** Returns a copy in which exactly the given regions are closed to promotion. */
   public Snapshot closing(Set<String> regions) {
     Cluster cluster = observations.cluster();
     Cluster closing = cluster.closing(regions);
@@ -52,17 +52,17 @@ public record Snapshot(
         : new Snapshot(observations.with(closing), diagnosis, votes, circumstances, nowNanos);
   }
 
-  /** This snapshot, were so many clusters failing together; null for no storm. */
+  /** Returns a copy with the given mass failure; null for none. */
   public Snapshot inStorm(@Nullable Storm storm) {
     return new Snapshot(observations, diagnosis, votes, circumstances.inStorm(storm), nowNanos);
   }
 
-  /** This snapshot, were this observer the one that leads. */
+  /** Returns a copy in which this instance is the leader. */
   public Snapshot ifLeading() {
     return new Snapshot(observations, diagnosis, votes, circumstances.ifLeading(), nowNanos);
   }
 
-  /** This snapshot, were automatic failover switched on. */
+  /** Returns a copy with automatic failover enabled. */
   public Snapshot ifAutomatic() {
     Cluster cluster = observations.cluster();
     return new Snapshot(
@@ -74,33 +74,33 @@ public record Snapshot(
         nowNanos);
   }
 
-  /** This snapshot, were the control database gone. */
+  /** Returns a copy in which the control database is unavailable. */
   public Snapshot ifControlDatabaseLost() {
     Circumstances without = circumstances.ifControlDatabaseLost();
     return new Snapshot(observations, diagnosis, votes, without, nowNanos);
   }
 
-  /** This snapshot after so long, if nothing else happens. */
+  /** Returns a copy in which the given time has passed. */
   public Snapshot after(Duration time) {
     return new Snapshot(observations, diagnosis, votes, circumstances.after(time), nowNanos);
   }
 
-  /** This cluster, had its primary died this instant and everybody agreed on it. */
+  /** Returns a copy in which the primary has just failed and all instances agree. */
   public Snapshot ifPrimaryDied() {
-    return dead("if the primary died now");
+    return dead("assuming that the primary fails now");
   }
 
-  /** This cluster, had every node of a region gone this instant and everybody agreed on it. */
+  /** Returns a copy in which every node of a region has just failed and all instances agree. */
   public Snapshot ifRegionLost(String region) {
     Predicate<NodeObservations> there = seen -> seen.node().region().equals(region);
     Snapshot without = left(there);
     if (observations.primary().filter(there).isPresent()) {
-      return without.dead("if region " + region + " were lost now");
+      return without.dead("assuming that region " + region + " fails now");
     }
     return observations.nodes().stream().anyMatch(there) ? without.degraded(region) : without;
   }
 
-  /** This snapshot, were these nodes gone, whatever that means for the cluster. */
+  /** Returns a copy in which the given nodes are lost. The diagnosis is not updated. */
   public Snapshot without(Set<NodeId> gone) {
     return left(seen -> gone.contains(seen.node().id()));
   }
@@ -127,8 +127,8 @@ public record Snapshot(
   }
 
   /**
-   * A primary that does well would go on without those standbys, unless its commits wait for more
-   * than are left; one that does not stays so.
+   * Diagnoses the loss of a region's standbys. A healthy primary continues unless too few
+   * synchronous standbys remain; any other diagnosis is kept.
    */
   private Snapshot degraded(String region) {
     return switch (diagnosis.kind()) {
@@ -140,13 +140,13 @@ public record Snapshot(
                     new Diagnosis(
                         Diagnosis.Kind.COMMITS_STALLED,
                         primary,
-                        "no write would be confirmed without region %s: commits %s"
+                        "no write would be acknowledged without region %s: commits %s"
                             .formatted(region, lacking)))
                 .orElseGet(() ->
                     new Diagnosis(
                         Diagnosis.Kind.DEGRADED,
                         primary,
-                        "the primary would go on without its standbys in " + region));
+                        "the primary would keep running without its standbys in " + region));
         yield new Snapshot(observations, missing, votes, circumstances, nowNanos);
       }
       case COMMITS_STALLED,

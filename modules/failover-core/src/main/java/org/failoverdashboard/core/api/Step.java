@@ -1,25 +1,25 @@
 package org.failoverdashboard.core.api;
 
-/** The steps of a failover or switchover in their order. Each can be repeated without harm. */
+/** The steps of a failover or switchover, in execution order. Each is idempotent. */
 public enum Step {
-  /** Make the old primary read-only and end its sessions, should it answer. */
+  /** Make the former primary read-only and terminate its sessions, if it responds. */
   FENCE,
-  /** Take a primary's writers away: only in a switchover. */
+  /** Stop writes on the primary for a switchover. */
   QUIESCE,
   /** Empty a standby's {@code primary_conninfo}, so that it receives no more WAL. */
   CUT,
-  /** Make a standby the primary. Intended for at most one living node in a term. */
+  /** Promote a standby. At most one running node is promoted per term. */
   PROMOTE,
-  /** Let a standby stream from the new primary. */
+  /** Point a standby at the new primary. */
   REPOINT,
   /** Have the new primary acknowledge a real write. */
   PROVE,
-  /** Name the new primary in the control database. */
+  /** Record the new primary in the control database. */
   PUBLISH,
-  /** Give a standby back the upstream it had: the failover is given up. */
+  /** Rollback of a failover: restore a standby's previous upstream. */
   RESTORE,
-  /** Let the old primary take writes again: the failover is given up. */
+  /** Rollback of a failover: unfence the former primary. */
   LIFT,
-  /** Let a quiesced primary take writes again: the switchover is given up. */
+  /** Rollback of a switchover: re-enable writes on the quiesced primary. */
   RELEASE
 }

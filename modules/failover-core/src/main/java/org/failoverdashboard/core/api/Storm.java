@@ -3,17 +3,17 @@ package org.failoverdashboard.core.api;
 import java.time.Duration;
 
 /**
- * Many clusters failing together, and no lost region explains it: more likely our own network than
- * their death.
+ * A simultaneous failure of many clusters that no region outage explains. The likely cause is a
+ * network problem on the monitoring side.
  *
- * @param failing how many failed together
- * @param watched of how many
- * @param lasting since the brake was put on
- * @param picture where they fail and what speaks against the loss of one region, to follow a comma
+ * @param failing the number of failing clusters
+ * @param watched the number of monitored clusters
+ * @param lasting the time since the circuit breaker tripped
+ * @param picture a clause that says where they fail and why that is not a region outage
  */
 public record Storm(int failing, int watched, Duration lasting, String picture) {
-  /** A sentence for people. */
+  /** Describes the mass failure for users. */
   public String sentence() {
-    return "%d of %d clusters fail together, %s".formatted(failing, watched, picture);
+    return "%d of %d clusters are failing at once, %s".formatted(failing, watched, picture);
   }
 }

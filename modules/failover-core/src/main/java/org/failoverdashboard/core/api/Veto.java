@@ -3,16 +3,15 @@ package org.failoverdashboard.core.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why no failover may begin now.
+ * A guard's reason for blocking a failover or switchover.
  *
- * @param guard the guard's id, stable: {@code cool-down}
- * @param reason a sentence with the figures
- * @param override how an operator lifts it
- * @param passesInMs after so many ms it forbids nothing any more; null where time alone ends
- *     nothing
+ * @param guard the guard's stable id, such as {@code cool-down}
+ * @param reason the explanation for users
+ * @param override what an operator can do about it
+ * @param passesInMs the time until the veto expires; null if it does not expire
  */
 public record Veto(String guard, String reason, String override, @Nullable Long passesInMs) {
-  /** Of one that time alone does not end. */
+  /** Creates a veto that does not expire. */
   public Veto(String guard, String reason, String override) {
     this(guard, reason, override, null);
   }

@@ -2,14 +2,14 @@ package org.failoverdashboard.core.api;
 
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
-/** What one observer makes of a cluster, recently enough to count. */
+/** One instance's recent diagnosis of a cluster. */
 public record Vote(String observer, Diagnosis.Kind diagnosis) {
-  /** True when this observer, too, has proof that nobody can use the primary. */
+  /** Whether the instance has confirmed that the primary is down. */
   public boolean saysDead() {
     return diagnosis == Diagnosis.Kind.PRIMARY_DEAD;
   }
 
-  /** True when the primary answers this observer. */
+  /** Whether the primary responds to the instance. */
   public boolean seesPrimary() {
     return diagnosis.primaryAnswers();
   }

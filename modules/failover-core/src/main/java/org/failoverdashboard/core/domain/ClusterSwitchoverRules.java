@@ -20,17 +20,17 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.text.Amounts;
 
 /**
- * Whether the writes of a main cluster may go to its standby cluster, and how far they are. Both
- * are Patroni's, which demotes and promotes them by what it is told.
+ * Decides whether a main Patroni cluster can switch over to its standby cluster, and checks the
+ * progress. Patroni performs the demotion and the promotion.
  */
 public final class ClusterSwitchoverRules {
-  /** The rule by which it is ordered. */
+  /** The rule id of these decisions. */
   public static final String RULE = "cluster-switchover";
 
   /**
    * One of the two clusters.
    *
-   * @param says what its Patroni says
+   * @param says the state that its Patroni reports
    */
   public record Side(ClusterObservations seen, PatroniCluster says) {
     private String name() {
@@ -45,13 +45,14 @@ public final class ClusterSwitchoverRules {
       return leadingNode().flatMap(node -> seen.node(node.id())).flatMap(NodeObservations::current);
     }
 
-    /** Why Patroni would not change its role now. */
+    /** Returns why Patroni cannot change this cluster's role now. */
     private Optional<String> hindered() {
       if (says.silence() != null) {
-        return Optional.of("the Patroni of " + name() + " does not answer: " + says.silence());
+        return Optional.of(
+            "the Patroni API of " + name() + " is not responding: " + says.silence());
       }
       return says.paused() || seen.cluster().paused()
-          ? Optional.of(name() + " is paused: resume it")
+          ? Optional.of(name() + " is paused; resume it first")
           : Optional.empty();
     }
   }
@@ -74,7 +75,7 @@ public final class ClusterSwitchoverRules {
                 .orElse(null)
             : vetoes.stream().map(Veto::reason).collect(joining("; "));
     String reason =
-        "%s becomes the main cluster, and %s its standby cluster; nothing acknowledged is lost"
+        "%s becomes the main cluster, and %s its standby cluster; no acknowledged commit is lost"
             .formatted(standby.name(), main.name());
     return new Decision(
         RULE,
@@ -88,7 +89,7 @@ public final class ClusterSwitchoverRules {
         snapshot.votes());
   }
 
-  /** What came of it. */
+  /** Returns a decision that records the result of the switchover. */
   public static Decision ended(Outcome outcome, String words) {
     return new Decision(
         RULE, outcome, words, null, List.of(), null, List.of(), List.of(), List.of());
@@ -97,30 +98,30 @@ public final class ClusterSwitchoverRules {
   private static Optional<String> unfit(Side main, Side standby) {
     if (main.says().standbyCluster() || !standby.says().standbyCluster()) {
       return Optional.of(
-          "%s has to be a main cluster, and %s a standby cluster, as Patroni calls them"
+          "in Patroni, %s must be a main cluster and %s a standby cluster"
               .formatted(main.name(), standby.name()));
     }
     ServerState primary = main.leader().filter(state -> !state.inRecovery()).orElse(null);
     ServerState follower = standby.leader().filter(ClusterSwitchoverRules::streams).orElse(null);
     if (primary == null) {
-      return Optional.of("the leader of " + main.name() + " takes no writes");
+      return Optional.of("the leader of " + main.name() + " does not accept writes");
     }
     if (follower == null
         || follower.timeline() != primary.timeline()
         || !follower.systemIdentifier().equals(primary.systemIdentifier())) {
       return Optional.of(
-          "the leader of %s does not stream from %s".formatted(standby.name(), main.name()));
+          "the leader of %s is not streaming from %s".formatted(standby.name(), main.name()));
     }
     if (standby.leadingNode().filter(it -> it.promotion() == Promotion.ALLOWED).isEmpty()) {
       return Optional.of(
-          "the leader of %s stands in a closed region, or is never to be promoted"
+          "the leader of %s is in a closed region or is excluded from promotion"
               .formatted(standby.name()));
     }
     long behind = primary.position().bytesAheadOf(follower.replayed());
     return behind <= SwitchoverTargets.MOST_LAG
         ? Optional.empty()
         : Optional.of(
-            "%s lags %s behind, at most %s are waited for"
+            "%s is %s behind, and the limit for a switchover is %s"
                 .formatted(
                     standby.name(),
                     Amounts.bytes(behind),
@@ -132,7 +133,7 @@ public final class ClusterSwitchoverRules {
     return state.inRecovery() && receiver != null && receiver.streaming();
   }
 
-  /** Whoever streams from that server itself. */
+  /** Returns the state of a node that streams directly from the given server. */
   public static Optional<ServerState> follower(ClusterObservations standby, HostPort server) {
     return standby.nodes().stream()
         .flatMap(node -> node.current().stream())
@@ -142,9 +143,9 @@ public final class ClusterSwitchoverRules {
   }
 
   /**
-   * Whether all that the main cluster acknowledged is there. Its old primary lets nobody in before
-   * it has replayed all that it wrote, since it was stopped without a checkpoint (xlogrecovery.c,
-   * {@code CheckRecoveryConsistency}): what it answers then is its end.
+   * Whether the standby cluster has all WAL of the main cluster. The former primary was stopped
+   * without a checkpoint, so it accepts connections only after replaying all its WAL
+   * (xlogrecovery.c, {@code CheckRecoveryConsistency}). The position that it then reports is final.
    */
   public static boolean received(
       ClusterObservations main, NodeId leader, ClusterObservations standby) {
@@ -159,7 +160,7 @@ public final class ClusterSwitchoverRules {
             .isPresent();
   }
 
-  /** Whoever is out of recovery there, whether clients may write or not. */
+  /** Returns a node that is out of recovery, even if it is read-only. */
   public static Optional<Node> writer(ClusterObservations cluster) {
     return cluster.nodes().stream()
         .filter(node -> node.current().filter(state -> !state.inRecovery()).isPresent())

@@ -30,11 +30,11 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rules ask about, worked out once from a snapshot.
+ * The values that the failover rules test, computed once per snapshot.
  *
- * @param electorate null when no primary is published
- * @param candidates by what was last observed; read again after the cut before anyone is promoted
- * @param loss of promoting the first candidate; null when nobody may be promoted
+ * @param electorate null if no primary is published
+ * @param candidates as last observed; positions are read again after the standbys are detached
+ * @param loss the possible data loss of promoting the first candidate; null if none is eligible
  */
 public record Facts(
     Snapshot snapshot,
@@ -66,7 +66,9 @@ public record Facts(
     return new Facts(snapshot, electorate, candidates, loss, Guard.vetoes(snapshot), writable);
   }
 
-  /** The cluster as its primary was last seen; empty when it never was. */
+  /**
+   * Returns the topology as of the primary's last observation; empty without a published primary.
+   */
   public static Optional<Electorate> electorate(Snapshot snapshot) {
     return snapshot
         .observations()
@@ -91,7 +93,7 @@ public record Facts(
         snapshot.circumstances().order());
   }
 
-  /** What the commits of a node in that state wait for, were it the primary. */
+  /** Returns the synchronous commit settings that a node in this state has as the primary. */
   static CommitWait waited(Snapshot snapshot, ServerState state) {
     return new CommitWait(
         state.synchronousStandbyNames(),
@@ -115,15 +117,15 @@ public record Facts(
         snapshot.circumstances().order());
   }
 
-  /** Only a host that answers and refuses proves that the primary itself has ended. */
+  /** Whether the primary may still be running. A host that does not respond proves nothing. */
   public static boolean mayLive(ClusterObservations seen, Diagnosis diagnosis) {
     return diagnosis.kind() != Diagnosis.Kind.PRIMARY_DEAD
         || seen.primary().filter(Facts::silent).isPresent();
   }
 
   /**
-   * The primary is lost for the silence limit, and every standby that answers was cut: it bears no
-   * witness any more, neither of the primary's death, nor of its life.
+   * Whether the primary has been unavailable for the silence limit while every responding standby
+   * is detached. A detached standby cannot serve as a witness.
    */
   public static boolean nobodyIsLeftToAsk(
       ClusterObservations seen, Diagnosis diagnosis, long nowNanos) {
@@ -172,12 +174,12 @@ public record Facts(
     return guards.standing();
   }
 
-  /** True for that diagnosis, unless a failover is called for all the same. */
+  /** Whether the cluster has the given diagnosis and no failover is required. */
   boolean merely(Diagnosis.Kind kind) {
     return diagnosis() == kind && !calledFor();
   }
 
-  /** Whether the primary is to be replaced, if nothing forbids it. */
+  /** Whether a failover is required, regardless of guards. */
   boolean calledFor() {
     return switch (diagnosis()) {
       case PRIMARY_DEAD -> seenBy().isEmpty() || Order.lifted(order(), SEEN_BY_OTHERS);
@@ -191,14 +193,14 @@ public record Facts(
     };
   }
 
-  /** Whether every standby was left cut by a failover that nobody knows of any more. */
+  /** Whether a failover whose record was lost left every standby detached. */
   boolean leftCut() {
     return merely(Diagnosis.Kind.PRIMARY_SUSPECTED)
         && !cluster().paused()
         && nobodyIsLeftToAsk(snapshot.observations(), snapshot.diagnosis(), snapshot.nowNanos());
   }
 
-  /** The standbys of which nobody knows whether they were promoted, or that people work on. */
+  /** Returns the standbys that may have been promoted: those unreachable or in maintenance. */
   List<String> outOfReach() {
     return snapshot.observations().others().stream()
         .filter(node -> node.current().isEmpty() || node.node().maintenance())
@@ -206,42 +208,44 @@ public record Facts(
         .toList();
   }
 
-  /** The observers whom the primary answers. */
+  /** Returns the instances that can reach the primary. */
   List<String> seenBy() {
     return snapshot.votes().stream().filter(Vote::seesPrimary).map(Vote::observer).toList();
   }
 
-  /** Why no history may be chosen by the program; empty when there is one only. */
+  /** Returns the refusal caused by diverged timelines, if any. */
   Optional<Refusal> competingHistories() {
     return electorate == null
         ? Optional.empty()
         : CompetingHistories.competing(electorate, readings(snapshot), snapshot.observations());
   }
 
-  /** Why the loss may not be taken; empty when it may. */
+  /** Returns the refusal caused by possible data loss, if any. */
   Optional<Refusal> lossRefused() {
     return electorate == null || loss == null
         ? Optional.empty()
         : Losses.refused(loss, electorate, policy());
   }
 
-  /** Those that take writes without being the published primary. */
+  /** Returns the nodes other than the published primary that accept writes. */
   List<NodeObservations> strays() {
     return writable.stream().filter(node -> !published(node)).toList();
   }
 
-  /** Whether the published primary itself takes writes. */
+  /** Whether the published primary accepts writes. */
   boolean primaryWrites() {
     return writable.stream().anyMatch(this::published);
   }
 
-  /** Who takes writes in the published primary's place, by what the servers say. */
+  /** Returns the writable node that has replaced the published primary, judging by server state. */
   Optional<NodeObservations> successor() {
     return Succession.of(snapshot.observations(), diagnosis(), snapshot.nowNanos())
         .filter(NodeObservations::takesWrites);
   }
 
-  /** Whether clients are led to one that does not answer, and not to the published primary. */
+  /**
+   * Whether the published primary accepts writes while the node that replaced it is unresponsive.
+   */
   boolean successorIsSilent() {
     return primaryWrites()
         && strays().isEmpty()
@@ -258,7 +262,7 @@ public record Facts(
         .orElse(0);
   }
 
-  /** Tells copies of the published primary's database from strangers; empty when it is unknown. */
+  /** Returns the published primary's system identifier; empty if unknown. */
   String publishedDatabase() {
     return database(snapshot);
   }
@@ -267,7 +271,7 @@ public record Facts(
     return node.node().id().equals(cluster().primary());
   }
 
-  /** A published primary that is dead takes none, though it may be only supposed to be dead. */
+  /** A primary diagnosed as dead is not writable, even in a what-if snapshot where it responds. */
   private static boolean takesWrites(Snapshot snapshot, NodeObservations node) {
     boolean dead =
         snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
@@ -276,8 +280,8 @@ public record Facts(
   }
 
   /**
-   * Standbys that answer, and are copies of the same database as the primary; of a primary never
-   * seen, copies of the same database.
+   * Returns the positions of the responding standbys that have the primary's system identifier. If
+   * the primary was never observed, all standbys must have the same one.
    */
   private static List<Reading> readings(Snapshot snapshot) {
     String database = database(snapshot);

@@ -27,53 +27,50 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fleet as one observer sees it, by place: tells a region that is lost from an observer that
- * has gone blind, when many clusters lose their primaries together.
+ * Distinguishes a region outage from a network problem of this instance when many clusters lose
+ * their primaries at once.
  *
- * <p>A place is a region, or else a failure domain. Its loss explains what fails when
+ * <p>A place is a region or a failure domain. An outage of one place explains the failures if:
  *
  * <ul>
- *   <li>the primaries stood there: of many clusters, one in ten may fail elsewhere by itself;
- *   <li>each other place answers: an observer that is cut off loses others as well, and two places
- *       that are lost at once look just like that;
- *   <li>no standby elsewhere has heard one of those primaries since: they would live, and only the
- *       way from here to them would be broken;
- *   <li>there is another place: where the whole fleet stands in one, nobody can testify.
+ *   <li>the failed primaries are there, except for at most one in ten;
+ *   <li>every other place responds, because two simultaneous outages look like an isolated
+ *       instance;
+ *   <li>no standby elsewhere has heard from one of those primaries since; and
+ *   <li>there is another place to compare with.
  * </ul>
  *
- * <p>How much of the fleet stands in the place does not matter, nor whether all of the place is
- * gone. Seen from one of two places, the loss of the other looks like that of the way there: then
- * each cluster's own standbys, votes and policy decide, as they do when it fails alone. Nothing
- * here says that a primary is dead.
+ * <p>The place's share of the fleet is irrelevant, and the outage may be partial. With two places,
+ * an outage looks the same as a partition, so each cluster's standbys, votes and policy decide as
+ * usual. This class never declares a primary dead.
  *
- * @param failureDomains of each region by its code
+ * @param failureDomains the failure domain of each region code
  */
 public record FleetView(List<ClusterObserved> clusters, Map<String, String> failureDomains) {
-  /** So long after the begin of the loss whoever is asked often has been asked again. */
+  /** The time after a failure by which frequently probed nodes have been probed again. */
   private static final Duration ASKED = Duration.ofMillis(500);
 
-  /** So long after it was to be asked again whoever lives has answered. */
+  /** The time within which a running node responds to a due probe. */
   private static final Duration ANSWER = Duration.ofMillis(250);
 
-  /** What fell silent so shortly before the first primary fell with it. */
+  /** A node that failed up to this long before the first primary belongs to the same outage. */
   private static final Duration TOGETHER = Duration.ofSeconds(10);
 
-  /** One in so many may fail elsewhere. */
+  /** One in this many failed primaries may be in another place. */
   private static final int STRAYS = 10;
 
   private static final int NAMED = 3;
 
   /**
-   * A cluster that has lost its primary.
+   * The failure of a cluster's primary.
    *
-   * @param region where the primary stands
-   * @param sinceNanos when it stopped being usable, by the monotonic clock
+   * @param region the primary's region
+   * @param sinceNanos when it became unavailable, on the monotonic clock
    */
   record Loss(String region, long sinceNanos) {}
 
   /**
-   * How many servers of a place have answered since, fell silent, owe an answer, or were not to be
-   * asked again yet.
+   * Counts the nodes of a place that responded, failed, are overdue or are not yet due for a probe.
    */
   private static final class Tally {
     private int answering;
@@ -95,7 +92,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
         clusters, regions.stream().collect(toMap(Region::code, Region::failureDomain)));
   }
 
-  /** This view, had these nodes gone so long ago that everybody else has been asked since. */
+  /** Returns a copy in which the given nodes failed and all others have been probed since. */
   public FleetView without(Predicate<Node> lost, long nowNanos) {
     long at = nowNanos - TOGETHER.toNanos();
     return new FleetView(
@@ -117,7 +114,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
         .orElseGet(() -> new ClusterObserved(left, seen.diagnosis()));
   }
 
-  /** True when servers stand in a region, and none of them answers any more. */
+  /** Whether the region has nodes and none of them responds. */
   public static boolean isDark(@Nullable String region, List<ClusterObserved> fleet) {
     List<NodeObservations> there =
         fleet.stream()
@@ -133,8 +130,8 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
   }
 
   /**
-   * Those that would be failed over. Who works on a primary stops it on purpose: as a sign of a
-   * storm it would keep others from being failed over.
+   * Returns the clusters that are not paused or in maintenance. A primary that is stopped on
+   * purpose must not trip the circuit breaker for other clusters.
    */
   List<ClusterObserved> guarded() {
     return clusters.stream().filter(seen -> !isWorkedOn(seen.observations())).toList();
@@ -161,15 +158,15 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
   }
 
   /**
-   * Where these clusters failed together, and what speaks against the loss of a region; empty when
-   * a region or failure domain is lost.
+   * Describes why the failures do not look like the outage of one region or failure domain; empty
+   * if they do.
    */
   Optional<String> unexplained(Collection<Loss> together, long nowNanos) {
     return against(together, region -> region, nowNanos)
         .flatMap(region -> against(together, this::failureDomain, nowNanos));
   }
 
-  /** True when two regions, of which the inventory says that they may fail together, are dark. */
+  /** Whether both regions are down and share a failure domain. */
   public boolean areLostTogether(String region, @Nullable String other) {
     return other != null
         && failureDomain(region).equals(failureDomain(other))
@@ -193,7 +190,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
     }
     String place = most.getKey();
     if ((together.size() - most.getValue()) * STRAYS > together.size()) {
-      return Optional.of("all over the world (" + names(lost) + ")");
+      return Optional.of("across several regions (" + names(lost) + ")");
     }
     long since =
         together.stream()
@@ -205,7 +202,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
         .map(why -> "in " + place + ", " + why);
   }
 
-  /** What makes this observer doubt its own eyes; null when nothing does. */
+  /** Returns why this instance may be isolated; null if nothing suggests that. */
   private @Nullable String blind(
       String place, UnaryOperator<String> placeOf, long since, long nowNanos) {
     Map<String, Tally> elsewhere = new LinkedHashMap<>();
@@ -221,7 +218,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
     }
     elsewhere.values().removeIf(tally -> !tally.heard());
     if (elsewhere.isEmpty()) {
-      return "and no server elsewhere could testify";
+      return "and there is no node elsewhere to confirm a region outage";
     }
     boolean asked = nowNanos - since >= ASKED.toNanos();
     String dark =
@@ -232,20 +229,22 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
             .findFirst()
             .orElse(null);
     if (dark != null) {
-      return "and " + dark + " does not answer either, as if this observer had gone blind";
+      return "and "
+          + dark
+          + " is not responding either, so this instance may have a network problem";
     }
     return clusters.stream()
         .filter(seen -> lives(seen, place, placeOf))
         .findFirst()
         .map(seen ->
-            "yet standbys elsewhere hear the primary of "
+            "but standbys elsewhere still reach the primary of "
                 + seen.observations().cluster().name()
-                + ", as if this observer had gone blind")
+                + ", so this instance may have a network problem")
         .orElse(null);
   }
 
   /**
-   * @param due whoever lives has answered another time since then
+   * @param due a running node has responded again since this time
    */
   private static void count(Tally tally, NodeObservations node, long since, long due) {
     if (node.latest() == null) {
@@ -263,7 +262,7 @@ public record FleetView(List<ClusterObserved> clusters, Map<String, String> fail
     }
   }
 
-  /** Whether a primary there was heard elsewhere when this observer had lost it for a while. */
+  /** Whether a standby elsewhere heard from the primary well after this instance lost it. */
   private static boolean lives(ClusterObserved seen, String place, UnaryOperator<String> placeOf) {
     NodeObservations primary = seen.observations().primary().orElse(null);
     if (seen.diagnosis().kind() != Kind.PRIMARY_UNREACHABLE

@@ -26,86 +26,90 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/** The guards: each is a reason not to fail over although the primary is dead. */
+/** The safety checks that can block a failover even though the primary is down. */
 public enum Guard {
   PAUSED("resume the cluster", snapshot -> paused(cluster(snapshot))),
 
   AUTOMATIC_FAILOVER_OFF(
-      "switch automatic failover on in the policy, or order the failover",
+      "enable automatic failover in the policy, or fail over manually",
       snapshot ->
-          policy(snapshot).automaticFailover() ? null : "the policy leaves it to an operator"),
+          policy(snapshot).automaticFailover()
+              ? null
+              : "automatic failover is disabled in the policy"),
 
   PRIMARY_IN_MAINTENANCE(
-      "end the primary's maintenance",
+      "take the primary out of maintenance",
       snapshot ->
           maintained(snapshot)
               .map(node -> "the primary is in maintenance" + HandsOff.told(node.maintainedBy()))
               .orElse(null)),
 
   PRIMARY_NEVER_SEEN(
-      "order the failover and take the loss upon you",
+      "fail over manually and accept possible data loss",
       snapshot ->
           snapshot.observations().primary().flatMap(NodeObservations::lastKnown).isEmpty()
-              ? "this observer has never seen the primary alive, so its settings are unknown"
+              ? "this instance has never reached the primary, so its replication settings"
+                  + " are unknown"
               : null),
 
   NOT_LEADING(
-      "nothing to do: the observer that leads acts",
+      "no action is needed: the leader instance performs the failover",
       snapshot ->
           circumstances(snapshot).controlDatabaseUp() && !circumstances(snapshot).leading()
-              ? "another observer leads"
+              ? "another instance is the leader"
               : null),
 
   CONTROL_DATABASE_DOWN(
-      "bring the control database back",
+      "make the control database available again",
       snapshot ->
           circumstances(snapshot).controlDatabaseUp()
               ? null
-              : "the control database does not answer, and no failover begins without it; clients are"
-                  + " led to a standby that is promoted by hand"),
+              : "the control database is unavailable, and a failover cannot start without"
+                  + " it; if you promote a standby yourself, clients are routed to it"),
 
   WARM_UP(
-      "order the failover, or wait",
+      "wait, or fail over manually",
       snapshot -> policy(snapshot).warmUp().minus(circumstances(snapshot).sinceStart()),
       snapshot ->
-          "the program began to watch less than %s ago, and the policy waits that long"
+          "monitoring started less than %s ago (the policy's warm-up period)"
               .formatted(Amounts.time(policy(snapshot).warmUp()))),
 
   COOL_DOWN(
-      "order the failover, or wait",
+      "wait, or fail over manually",
       snapshot -> {
         Duration since = circumstances(snapshot).sinceLastFailover();
         return since == null ? Duration.ZERO : policy(snapshot).coolDown().minus(since);
       },
       snapshot ->
-          "the last failover ended less than %s ago, and the policy waits that long"
+          "the last failover ended less than %s ago (the policy's cool-down period)"
               .formatted(Amounts.time(policy(snapshot).coolDown()))),
 
   NOT_ENOUGH_OBSERVERS(
-      "start more observers, lower observers_required in the policy, or order the failover",
+      "start more instances, lower observers_required in the policy, or fail over manually",
       snapshot -> {
         long agreeing = snapshot.votes().stream().filter(vote -> agrees(snapshot, vote)).count();
         int required = circumstances(snapshot).required(policy(snapshot).observersRequired());
         boolean asked = !Order.lifted(circumstances(snapshot).order(), Facts.NOT_PROVED);
         return asked && agreeing < required
-            ? "%d of %d observers agree that the primary is unusable".formatted(agreeing, required)
+            ? "%d of %d required instances confirm that the primary has failed"
+                .formatted(agreeing, required)
             : null;
       }),
 
-  /** Many clusters failing at once look more like our own network than like their death. */
+  /** When many clusters fail at once, a network problem on the monitoring side is more likely. */
   STORM_BRAKE(
-      "release the storm brake, or order the failover",
+      "release the mass-failover circuit breaker, or fail over manually",
       snapshot -> {
         Storm storm = circumstances(snapshot).storm();
         return storm == null ? null : storm.sentence();
       });
 
-  /** What stands in the way of a failover, and what would but for an operator's order. */
+  /** The active vetoes, and those that an operator overrode. */
   record Vetoes(List<Veto> standing, List<Veto> lifted) {}
 
   /**
-   * What an operator, or the fate of the other clusters, can still bring about on the way. The rest
-   * was judged when the failover began; leadership is checked by every record.
+   * The guards that can become active during a failover. The others are checked only at its start,
+   * except leadership, which every write to the failover log checks.
    */
   private static final Set<Guard> STANDING =
       EnumSet.of(PAUSED, PRIMARY_IN_MAINTENANCE, STORM_BRAKE);
@@ -113,7 +117,7 @@ public enum Guard {
   private final String override;
   private final Function<Snapshot, @Nullable String> reason;
 
-  /** How long it goes on by time alone; null of a guard that time does not end. */
+  /** The time until the guard expires; null if it does not expire. */
   private final @Nullable Function<Snapshot, Duration> remaining;
 
   Guard(String override, Function<Snapshot, @Nullable String> reason) {
@@ -122,10 +126,7 @@ public enum Guard {
     this.remaining = null;
   }
 
-  /**
-   * One that forbids as long as something remains of a time. Its reason is told once, and has to
-   * stay true until then.
-   */
+  /** Creates a guard that expires. Its reason is recorded once, so it must stay true until then. */
   Guard(
       String override, Function<Snapshot, Duration> remaining, Function<Snapshot, String> reason) {
     this.override = override;
@@ -142,7 +143,7 @@ public enum Guard {
     return override;
   }
 
-  /** Of all guards, whether or not the primary is dead. */
+  /** Evaluates all guards, whether or not the primary is down. */
   static Vetoes vetoes(Snapshot snapshot) {
     Order order = circumstances(snapshot).order();
     Map<Boolean, List<Veto>> byLifted =
@@ -153,7 +154,7 @@ public enum Guard {
         byLifted.getOrDefault(false, List.of()), byLifted.getOrDefault(true, List.of()));
   }
 
-  /** Null while it is not. */
+  /** Describes the cluster's pause; null if it is not paused. */
   static @Nullable String paused(Cluster cluster) {
     return cluster.paused()
         ? "the cluster is paused by an operator" + HandsOff.told(cluster.pausedBy())

@@ -13,11 +13,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a primary may confirm commits that no standby holds, because a person says so: only while
- * they wait for standbys that are not there.
+ * Decides on a request to let a primary acknowledge commits without a standby. It is allowed only
+ * while commits are blocked by missing synchronous standbys.
  */
 public final class LoneCommits {
-  /** Of the guards of a switchover those that keep hands off the primary. */
+  /** The switchover guards that forbid any change to the primary. */
   private static final Set<String> GUARDS =
       Set.of(
           "paused",
@@ -42,13 +42,13 @@ public final class LoneCommits {
       return decision("lone-commits-vetoed", Outcome.REFUSE, all, null, vetoes, snapshot);
     }
     if (primary == null || snapshot.diagnosis().kind() != Kind.COMMITS_STALLED) {
-      String why = "no commit waits for a standby: " + snapshot.diagnosis().evidence();
+      String why = "no commits are waiting for a standby: " + snapshot.diagnosis().evidence();
       return decision("nothing-waits", Outcome.REFUSE, why, null, vetoes, snapshot);
     }
     String reason =
         primary.node().name()
-            + " confirms what it alone holds: that is lost if it dies before a standby streams"
-            + " again";
+            + " acknowledges commits without a standby; they are lost if it fails before"
+            + " a standby is streaming again";
     return decision(
         "lone-commits-ordered", Outcome.RELEASE, reason, primary.node().id(), vetoes, snapshot);
   }

@@ -21,12 +21,12 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a promotion may lose.
+ * Estimates the data that a promotion may lose, and checks it against the policy.
  *
- * <p>A commit is acknowledged once W of the N synchronous standbys hold it. When R of them were
- * read and R + W &gt; N, at least one of those read holds every acknowledged commit; and since all
- * of one timeline hold a prefix of the same WAL, so does the one that holds most. Only then, and
- * only for that one, nothing is lost that waited.
+ * <p>A commit is acknowledged once W of the N synchronous standbys have it. If the positions of R
+ * of them are known and R + W &gt; N, every acknowledged commit is on one of those R. All standbys
+ * on a timeline hold a prefix of the same WAL, so the most advanced one has them all. Only its
+ * promotion is guaranteed to lose no synchronous commit.
  */
 public final class Losses {
   static final String LOSS = "loss-not-allowed";
@@ -41,9 +41,10 @@ public final class Losses {
   private Losses() {}
 
   /**
-   * @param readings of the standbys that were cut; only those that were read as a whole, and can
-   *     confirm nothing more, tell what was acknowledged. One in maintenance is not cut, and may
-   *     confirm more
+   * Estimates the loss of promoting the candidate.
+   *
+   * @param readings the standbys' positions. One counts only if it is complete and the standby can
+   *     confirm no more commits, which excludes standbys in maintenance: they are not detached
    */
   public static Loss of(Electorate electorate, Collection<Reading> readings, Candidate candidate) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(electorate);
@@ -64,24 +65,28 @@ public final class Losses {
       return atRisk(electorate, candidate, known, unknown);
     }
     if (CompetingHistories.chosen(electorate)) {
-      return atRisk(electorate, candidate, known, "what only another history holds is given up");
+      return atRisk(
+          electorate,
+          candidate,
+          known,
+          "commits that exist only on another timeline are discarded");
     }
     if (read.size() + w <= n) {
       String why =
-          "of %d synchronous standbys %d were read and commits wait for %d%s"
+          "too few WAL positions are known (synchronous standbys: %d, positions known: %d, confirmations per commit: %d)%s"
               .formatted(n, read.size(), w, missing(synchronous, counting, read));
       return atRisk(electorate, candidate, known, why);
     }
     if (candidate.position().compareTo(furthest(read)) < 0) {
-      return atRisk(electorate, candidate, known, "a standby that may not be promoted has more");
+      return atRisk(electorate, candidate, known, "a standby that cannot be promoted has more WAL");
     }
     List<String> exempt = electorate.waited().exempt();
     return new Loss.Unwaited(exempt.isEmpty() ? 0 : lacking(electorate, candidate, known), exempt);
   }
 
   /**
-   * Whoever streams from another standby confirms nothing to the primary (PostgreSQL manual, 26.2.7
-   * "Cascading Replication"). Where two nodes are known by one address nobody can tell from whom.
+   * A cascading standby confirms nothing to the primary (PostgreSQL manual, 26.2.7). An unknown or
+   * ambiguous upstream address is treated as the primary's.
    */
   private static boolean mayConfirmMore(Electorate electorate, Reading reading) {
     HostPort sender = reading.receivesFrom();
@@ -98,7 +103,7 @@ public final class Losses {
     return readings.stream().map(Reading::position).max(Comparator.naturalOrder()).orElse(Lsn.ZERO);
   }
 
-  /** Who of them was not read, as far as that is known. */
+  /** Lists the synchronous standbys whose positions do not count, with reasons. */
   private static String missing(
       SynchronousStandbys synchronous, List<Reading> counting, List<Reading> read) {
     String unread =
@@ -108,7 +113,9 @@ public final class Losses {
             .collect(Collectors.joining());
     return synchronous.unknown().isEmpty()
         ? unread
-        : unread + "; no standby reports as " + String.join(" or ", synchronous.unknown());
+        : unread
+            + "; no standby has the application_name "
+            + String.join(" or ", synchronous.unknown());
   }
 
   private static String whyNotRead(Reading reading) {
@@ -116,11 +123,11 @@ public final class Losses {
   }
 
   /**
-   * Which rule forbids a promotion that may lose that; empty when none does, because nothing is
-   * lost, or the policy or an order takes it.
+   * Returns the rule that refuses this loss; empty if there is no loss, or the policy or an
+   * override accepts it.
    *
-   * <p>A primary that may still live needs more than an allowance of bytes: whom no quorum stops it
-   * goes on acknowledging beside the new one, without any limit.
+   * <p>A byte limit is not enough for a primary that may still be running. Without a synchronous
+   * quorum to block it, it can acknowledge any number of further commits.
    */
   public static Optional<Refusal> refused(Loss loss, Electorate electorate, Policy policy) {
     if (!allowed(loss, policy) && !electorate.lifted(LOSS)) {
@@ -132,14 +139,14 @@ public final class Losses {
         : Optional.empty();
   }
 
-  /** Whether as many of these may follow a primary as its commits wait for. */
+  /** Whether the followers include enough synchronous standbys for the primary's commits. */
   public static boolean acknowledgeable(
       Electorate electorate, Node primary, Collection<Node> followers) {
     SynchronousStandbys synchronous = SynchronousStandbys.of(electorate);
     return synchronous.among(primary.id(), followers) >= synchronous.needed();
   }
 
-  /** Whether the policy takes that loss without asking. */
+  /** Whether the policy accepts this loss without an override. */
   static boolean allowed(Loss loss, Policy policy) {
     return switch (loss) {
       case Loss.None _, Loss.Unwaited _ -> true;
@@ -149,40 +156,43 @@ public final class Losses {
   }
 
   private static String unstopped(Electorate electorate, String why) {
-    return "%s may still serve clients that reach it, and no quorum of standbys stops their commits: %s; stop it on its host, or order a failover that takes that upon itself"
+    return "%s may still be serving clients, and detaching its standbys would not block their commits: %s; stop PostgreSQL on its host, or fail over manually and accept the risk of split brain"
         .formatted(electorate.oldPrimaryName(), why);
   }
 
-  /** Why it cannot be told which receivers hold a commit, a sentence; null when it can. */
+  /** Returns why it is unknown which standbys have a commit; null if it is known. */
   private static @Nullable String whyNobodyKnows(
       Electorate electorate, SynchronousStandbys synchronous) {
     String level = electorate.waited().level();
     if (level.isEmpty()) {
-      return "the primary was never seen, so nobody knows what its commits waited for";
+      return "the primary was never reached, so its synchronous replication settings are unknown";
     }
     if (electorate.waited().standbyNames().isBlank()) {
-      return "commits wait for no standby";
+      return "replication is asynchronous";
     }
     if (level.equals(CommitWait.LATELY)) {
-      return "commits began to wait for these standbys only lately, and too few of them were seen to"
-          + " hold what was confirmed before";
+      return "the synchronous replication settings took effect only recently, and too few"
+          + " standbys are known to have the earlier commits";
     }
     if (level.equals(ServerSettings.UNREAD)) {
-      return "nobody knows what commits wait for: the program's role has a synchronous_commit of its"
-          + " own there, and may not read the server's; RESET it, or run docs/roles.sql";
+      return "the server's synchronous_commit is unknown, because the monitoring role"
+          + " overrides it and cannot read the server's value; RESET it for the role, or run"
+          + " docs/roles.sql";
     }
     if (!ON_DISK.contains(level)) {
-      return "commits do not wait for a standby's disk: synchronous_commit is " + level;
+      return "commits do not wait for a standby to flush them: synchronous_commit is " + level;
     }
     return synchronous.anyReceiver()
-        ? "synchronous_standby_names lets any receiver count, also one that nobody declared; name"
-            + " the standbys there"
+        ? "synchronous_standby_names matches any receiver (*), including those outside"
+            + " the inventory; list the standbys by name"
         : null;
   }
 
-  /** Why it does not, a sentence. */
+  /** Describes the loss and the policy's limit. */
   public static String whyNotAllowed(Loss loss, Policy policy) {
-    return loss.sentence() + "; the policy allows " + Amounts.bytes(policy.maxLossBytes());
+    return loss.sentence()
+        + "; the policy's data loss limit is "
+        + Amounts.bytes(policy.maxLossBytes());
   }
 
   private static Loss atRisk(Electorate electorate, Candidate candidate, Lsn known, String why) {
@@ -190,7 +200,7 @@ public final class Losses {
   }
 
   /**
-   * @param known the furthest that any standby holds: the primary wrote at least as much
+   * @param known the highest position of any standby; the primary wrote at least that much
    */
   private static long lacking(Electorate electorate, Candidate candidate, Lsn known) {
     return electorate.position().max(known).bytesAheadOf(candidate.position());

@@ -17,59 +17,66 @@ import org.failoverdashboard.core.api.Obstacle.Act;
 import org.failoverdashboard.core.api.Veto;
 import org.jspecify.annotations.Nullable;
 
-/** The ways past each guard and rule that forbids what somebody orders. */
+/** Lists what blocks a requested operation, with the remedy, override and risk of each obstacle. */
 public final class Obstacles {
   static final String NO_ROOM = "no-room";
 
-  /** What whoever lifts it takes upon them, by what an order names. */
+  /** The risk of each override, by its id. */
   static final Map<String, String> RISKS =
       Map.ofEntries(
           Map.entry(
-              "automatic-failover-off", "Nothing more than the failover itself: it is ordered."),
+              "automatic-failover-off",
+              "There is no additional risk: the policy only requires that the failover"
+                  + " is manual."),
           Map.entry(
               "cool-down",
-              "What ended the last primary may end the next one too: see to the cause first, if you"
-                  + " know it."),
+              "The cause of the last failure may also bring down the next primary. Fix"
+                  + " the cause first, if you know it."),
           Map.entry(
               "warm-up",
-              "The program has just begun to watch, and may not have seen yet that the primary"
-                  + " lives."),
+              "Monitoring has only just started and may not have detected yet that the"
+                  + " primary is running."),
           Map.entry(
               "storm-brake",
-              "Many clusters fail together: it may be the program's own network that fails, and the"
-                  + " primary may go on taking writes."),
+              "Many clusters are failing at once, which may be a network problem of"
+                  + " Failover Dashboard itself. The primary may still be accepting writes."),
           Map.entry(
               "not-enough-observers",
-              "Others may still reach the primary: it may go on taking writes beside the new one."),
+              "Clients may still reach the primary. It may keep accepting writes"
+                  + " alongside the new primary (split brain)."),
           Map.entry(
               "primary-never-seen",
-              "Nobody knows what the primary had confirmed: rows may be lost, and nobody can say how"
-                  + " many."),
+              "It is unknown which commits the primary acknowledged. Any amount of data"
+                  + " may be lost."),
           Map.entry(
               "not-proved",
-              "Nothing proves that the primary is gone: it may go on taking writes beside the new"
-                  + " one, and what it takes is lost."),
+              "The failure of the primary is not confirmed. It may keep accepting"
+                  + " writes alongside the new primary (split brain), and those writes will"
+                  + " be lost."),
           Map.entry(
               "seen-by-others",
-              "The primary lives where others see it: it may go on taking writes beside the new one,"
-                  + " and what it takes is lost."),
+              "Other instances can still reach the primary. It may keep accepting"
+                  + " writes alongside the new primary (split brain), and those writes will"
+                  + " be lost."),
           Map.entry(
               NO_ROOM,
-              "A standby's disk may be as full, and has no more transaction IDs: then the new primary"
-                  + " takes no writes either, and the old one has to come back as a standby first."),
+              "The standby's disk may also be full, and it has no more transaction IDs"
+                  + " than the primary. The new primary may then reject writes too, and you"
+                  + " cannot switch back until the former primary has rejoined."),
           Map.entry(
               CompetingHistories.COMPETING,
-              "Each history may hold rows that the other lacks: those of the one that is not chosen"
-                  + " are given up."),
+              "Each timeline may have commits that the other lacks. Commits that exist"
+                  + " only on the timeline you do not choose will be lost."),
           Map.entry(
               Losses.LOSS,
-              "Rows that were confirmed to clients may be lost, and nobody is told which."),
+              "Commits that were acknowledged to clients may be lost. The clients are"
+                  + " not notified."),
           Map.entry(
               Losses.UNSTOPPED,
-              "The old primary may go on taking writes where clients still reach it: two primaries,"
-                  + " and what the old one takes is lost."));
+              "The former primary may keep accepting writes from clients that still"
+                  + " reach it (split brain). Those writes will be lost."));
 
-  /** What an order names to lift a rule, where that is not the rule's own id. */
+  /** The override id of each rule for which it differs from the rule id. */
   private static final Map<String, String> LIFTED_AS =
       Map.of(
           "no-primary",
@@ -87,7 +94,7 @@ public final class Obstacles {
           "promoted-by-hand",
           CompetingHistories.COMPETING);
 
-  /** What helps where lifting does not, or is worse. */
+  /** The actions to suggest when an override is unavailable or riskier. */
   private static final Map<String, List<Act>> ACTS =
       Map.of(
           "paused",
@@ -114,17 +121,17 @@ public final class Obstacles {
   private Obstacles() {}
 
   /**
-   * In the order in which they count; none where what was ordered would be done, unless it would
-   * not help.
+   * Returns the obstacles, most important first. An operation that would be executed has none,
+   * unless it would not solve the problem.
    */
   public static List<Obstacle> of(Decision decision) {
     if (decision.rule().equals(RuleTable.WITHOUT_ROOM)) {
       return List.of(
           obstacle(
               NO_ROOM,
-              "the primary lives and lacks only room for data, or transaction IDs, and its standbys"
-                  + " hold the same: make room on its disk, or end what holds VACUUM back, and it"
-                  + " takes writes again",
+              "the primary is running but is out of disk space or transaction IDs, and"
+                  + " its standbys hold the same data; to resume writes, free disk space or"
+                  + " end whatever is blocking VACUUM",
               null));
     }
     return switch (decision.outcome()) {
@@ -135,7 +142,7 @@ public final class Obstacles {
         Stream<Obstacle> vetoes =
             decision.vetoes().stream()
                 .map(veto -> obstacle(veto.guard(), veto.reason(), veto.override()));
-        // Past a rule that nothing lifts, the guards do not matter.
+        // The guards are irrelevant if the rule cannot be overridden.
         yield Stream.concat(
                 byVetoes ? Stream.empty() : Stream.of(rule),
                 byVetoes || rule.lift() != null ? vetoes : Stream.empty())
@@ -144,7 +151,7 @@ public final class Obstacles {
     };
   }
 
-  /** Whether the rule says no more than its vetoes do. */
+  /** Whether the rule's reason only repeats its vetoes. */
   private static boolean byVetoes(Decision decision) {
     return !decision.vetoes().isEmpty()
         && decision.vetoes().stream().map(Veto::reason).allMatch(decision.reason()::contains);

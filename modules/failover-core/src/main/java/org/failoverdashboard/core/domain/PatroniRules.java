@@ -21,20 +21,20 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether an order goes to Patroni. It decides itself, and may refuse; what it would refuse as far
- * as can be known without asking is told before ({@code is_failover_possible} in its {@code
+ * Decides whether a switchover or failover request is forwarded to Patroni. Patroni makes the final
+ * decision; predictable refusals are reported in advance ({@code is_failover_possible} in {@code
  * patroni/api.py}).
  */
 public final class PatroniRules {
-  /** The rule by which an order is Patroni's. */
+  /** The rule id of requests that Patroni handles. */
   public static final String RULE = "patroni";
 
-  /** Of the guards of a switchover those that hold for whoever carries it out. */
+  /** The switchover guards that also apply when Patroni executes the operation. */
   private static final Set<String> GUARDS =
       Set.of("paused", "failover-running", "not-leading", "control-database-down");
 
   /**
-   * @param rule by which it is refused
+   * @param rule the id of the refusing rule
    */
   private record Refusal(String rule, String reason) {
     Refusal(String reason) {
@@ -45,9 +45,11 @@ public final class PatroniRules {
   private PatroniRules() {}
 
   /**
+   * Decides on a request for a Patroni cluster.
+   *
    * @param wanted SWITCH_OVER or FAIL_OVER
-   * @param target the standby that was named; null when the best one is meant
-   * @return the same outcome, with null for a subject when Patroni is to choose; or REFUSE
+   * @param target the requested standby; null for the best candidate
+   * @return the wanted outcome, with a null subject if Patroni is to choose; or REFUSE
    */
   public static Decision decide(
       Snapshot snapshot, Outcome wanted, @Nullable NodeId target, PatroniCluster patroni) {
@@ -91,14 +93,16 @@ public final class PatroniRules {
   }
 
   /**
-   * Whether it may choose among all of them. It knows nothing of closed regions, nor of whom the
-   * inventory wants promoted never.
+   * Whether Patroni may choose any node. It does not know about closed regions or nodes that the
+   * inventory excludes from promotion.
    */
   private static boolean anybody(Cluster cluster) {
     return cluster.nodes().stream().allMatch(node -> node.promotion() == Promotion.ALLOWED);
   }
 
-  /** Rather one that Patroni takes; where there is none, its refusal of the best is told. */
+  /**
+   * Prefers a target that Patroni accepts; otherwise returns the best, whose refusal is reported.
+   */
   private static Optional<Node> best(List<Candidate> targets, PatroniCluster patroni) {
     List<Node> eligible =
         targets.stream().filter(Candidate::eligible).map(Candidate::node).toList();
@@ -109,15 +113,15 @@ public final class PatroniRules {
   }
 
   /**
-   * Whoever it has just promoted would be sent back: {@code POST /failover} names no leader, and
-   * has whoever leads step down.
+   * Refuses if Patroni's leader is not the published primary. {@code POST /failover} demotes the
+   * current leader, even one that Patroni has just promoted.
    */
   private static Optional<Refusal> otherLeader(Cluster cluster, PatroniCluster patroni) {
     if (patroni.standbyCluster()) {
       return Optional.of(
           new Refusal(
-              "it is a standby cluster, where nobody takes writes: move its leader by patronictl"
-                  + " switchover"));
+              "this is a standby cluster, which accepts no writes; change its leader"
+                  + " with patronictl switchover"));
     }
     Optional<Node> published = Optional.ofNullable(cluster.primary()).flatMap(cluster::node);
     return patroni
@@ -125,24 +129,26 @@ public final class PatroniRules {
         .filter(leader -> published.flatMap(patroni::member).filter(leader::equals).isEmpty())
         .map(leader ->
             new Refusal(
-                "%s leads, says Patroni, and %s is published as the primary: order it again once %s is published"
+                "Patroni reports %s as the leader, but %s is published as the primary; try again once %s is published"
                     .formatted(
-                        leader.name(), published.map(Node::name).orElse("nobody"), leader.name())));
+                        leader.name(),
+                        published.map(Node::name).orElse("no node"),
+                        leader.name())));
   }
 
-  /** It has no word for the way back. */
+  /** Refuses a drill, because Patroni has no operation that switches over and back. */
   public static Decision drill(Snapshot snapshot) {
     return decision(
         snapshot,
         RULE,
         Outcome.REFUSE,
-        "Patroni decides about this cluster, and knows no drills: order a switchover there, and one"
-            + " back",
+        "drills are not supported for clusters managed by Patroni; switch over, then"
+            + " switch back",
         null,
         List.of());
   }
 
-  /** That decision after Patroni has answered. */
+  /** Returns a copy of the decision with Patroni's result. */
   public static Decision ended(Decision decision, Outcome outcome, String words) {
     return new Decision(
         RULE,
@@ -161,37 +167,36 @@ public final class PatroniRules {
     if (snapshot.observations().primary().filter(NodeObservations::takesWrites).isPresent()) {
       return Optional.of(
           new Refusal(
-              "takes-writes", "the primary takes writes: a switchover loses nothing, order that"));
+              "takes-writes", "the primary accepts writes; use a switchover, which loses no data"));
     }
     return silence(patroni)
         .or(() ->
             named == null
-                ? Optional.of(
-                    new Refusal("Patroni fails over by an order only to a node that is named"))
+                ? Optional.of(new Refusal("Patroni requires a target node for a manual failover"))
                 : Optional.empty());
   }
 
   private static Optional<Refusal> switchover(@Nullable Node named, PatroniCluster patroni) {
     if (patroni.silence() == null && patroni.leader().isEmpty()) {
       return Optional.of(
-          new Refusal("primary-not-well", "Patroni knows no leader now: order a failover"));
+          new Refusal("primary-not-well", "Patroni reports no leader; use a failover instead"));
     }
     return silence(patroni)
         .or(() ->
             named == null && patroni.paused()
                 ? Optional.of(
-                    new Refusal(
-                        "Patroni is paused, and then switches over only to a node that is named"))
+                    new Refusal("Patroni is paused, so a switchover requires a target node"))
                 : Optional.empty())
         .or(() -> notSynchronous(named, patroni));
   }
 
   private static Optional<Refusal> silence(PatroniCluster patroni) {
     return Optional.ofNullable(patroni.silence())
-        .map(why -> new Refusal("Patroni decides about this cluster, and does not answer: " + why));
+        .map(why ->
+            new Refusal("Patroni manages this cluster, but its API is not responding: " + why));
   }
 
-  /** In its synchronous mode it switches over to no other than these. */
+  /** In synchronous mode, Patroni switches over only to a synchronous standby. */
   private static Optional<Refusal> notSynchronous(@Nullable Node named, PatroniCluster patroni) {
     String all =
         patroni.members().stream()
@@ -215,19 +220,20 @@ public final class PatroniRules {
     if (member == null) {
       String all = patroni.members().stream().map(Member::name).collect(joining(", "));
       return Optional.of(
-          new Refusal("Patroni knows no member " + named.name() + "; it knows: " + all));
+          new Refusal("Patroni has no member " + named.name() + "; its members are: " + all));
     }
     if (patroni.leader().filter(member::equals).isPresent()) {
-      return Optional.of(new Refusal(named.name() + " leads already, says Patroni"));
+      return Optional.of(new Refusal(named.name() + " is already the Patroni leader"));
     }
     if (member.barred()) {
       return Optional.of(
-          new Refusal(named.name() + " is no choice: its tags in Patroni let nobody promote it"));
+          new Refusal(named.name() + " cannot be promoted: its Patroni tags exclude it"));
     }
     return member.well()
         ? Optional.empty()
         : Optional.of(
-            new Refusal(named.name() + " is no choice: Patroni calls it " + state(member)));
+            new Refusal(
+                named.name() + " cannot be promoted: its Patroni state is " + state(member)));
   }
 
   private static String state(Member member) {
@@ -240,7 +246,7 @@ public final class PatroniRules {
     return "Patroni is asked to "
         + (wanted == Outcome.FAIL_OVER ? "fail over" : "switch over" + from)
         + to
-        + ", and decides itself";
+        + " and makes the final decision";
   }
 
   private static Decision decision(

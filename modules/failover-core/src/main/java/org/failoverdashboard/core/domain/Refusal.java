@@ -1,9 +1,9 @@
 package org.failoverdashboard.core.domain;
 
 /**
- * Why nobody is promoted although the primary is gone.
+ * The reason why no standby is promoted although the primary is down.
  *
- * @param rule the row of the rule table that says so
- * @param reason a sentence with names and figures
+ * @param rule the id of the refusing rule
+ * @param reason the explanation for users
  */
 public record Refusal(String rule, String reason) {}

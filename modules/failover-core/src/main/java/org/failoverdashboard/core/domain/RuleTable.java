@@ -26,16 +26,16 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule table: the first row whose condition holds decides.
+ * The ordered rules that decide what to do about a cluster. The first matching rule wins.
  *
- * <p>Invariant: the rows that lead to a failover, from {@code ordered-without-room} to {@code
- * primary-dead}, stand below every row that forbids one.
+ * <p>Invariant: the rules that start a failover, from {@code ordered-without-room} to {@code
+ * primary-dead}, come after every rule that forbids one.
  */
 public final class RuleTable {
-  /** By it standbys get their upstream back. */
+  /** The rule that restores the upstream of detached standbys. */
   public static final String LEFT_CUT = "left-cut";
 
-  /** By it an order is carried out that leads from one full disk to another. */
+  /** The rule for a manual failover of a primary that is out of disk space or transaction IDs. */
   static final String WITHOUT_ROOM = "ordered-without-room";
 
   private RuleTable() {}
@@ -44,130 +44,135 @@ public final class RuleTable {
       List.of(
           row(
                   "stray-primary",
-                  "a node takes writes on an earlier timeline than the published primary's, or"
-                      + " beside it on the same",
+                  "another node accepts writes on an earlier timeline than the"
+                      + " published primary, or alongside it on the same timeline",
                   facts -> facts.strays().stream().anyMatch(stray -> toFence(facts, stray)),
                   Outcome.FENCE,
-                  "an old primary has come back, or one that was given up while it was promoted; it"
-                      + " must not take another write")
+                  "a former primary, or a node whose promotion was abandoned, has"
+                      + " returned and must not accept writes")
               .saying(facts -> stray(facts).node().name() + " came back as a primary")
               .about(RuleTable::stray),
           row(
               "failover-running",
-              "a failover of this cluster has begun and not ended",
+              "a failover of this cluster is in progress",
               facts -> facts.circumstances().failoverRunning(),
               Outcome.WATCH,
-              "one failover at a time"),
+              "only one failover runs per cluster at a time"),
           row(
                   "promoted-elsewhere",
-                  "a node takes writes in the published primary's place: that one is gone, and its"
-                      + " history goes on there, or it follows that node itself, or all others do",
+                  "another node accepts writes and has replaced the published primary:"
+                      + " it continues the failed primary's WAL, or the primary or all other"
+                      + " nodes replicate from it",
                   facts -> facts.successor().isPresent() && !facts.cluster().paused(),
                   Outcome.ADOPT,
-                  "somebody promoted it by hand; it is followed, not fought")
-              .saying(facts -> successor(facts).node().name() + " was promoted elsewhere")
+                  "a manual promotion is adopted, not reverted")
+              .saying(facts -> successor(facts).node().name() + " was promoted externally")
               .about(RuleTable::successor),
           row(
                   "promoted-while-paused",
-                  "the same, and the cluster is paused",
+                  "another node has replaced the published primary, and the cluster is" + " paused",
                   facts -> facts.successor().isPresent(),
                   Outcome.WATCH,
-                  "clients are led to it already; it is published when the cluster is resumed")
+                  "clients are already routed to it; it is published when the cluster"
+                      + " is resumed")
               .saying(facts ->
                   successor(facts).node().name()
-                      + " was promoted elsewhere, and clients are led there; it is published when"
-                      + " the cluster is resumed"),
+                      + " was promoted externally, and clients are routed to it; resume"
+                      + " the cluster to publish it as the primary"),
           row(
                   "successor-silent",
-                  "a node has taken the published primary's place and gives no answer, and that one"
-                      + " takes writes again",
+                  "the node that replaced the published primary is unresponsive, and"
+                      + " the published primary accepts writes again",
                   Facts::successorIsSilent,
                   Outcome.REFUSE,
-                  "clients are led to nobody, since the old primary lacks the other's rows: to give"
-                      + " these up is for an operator")
+                  "clients are not routed to any node, because the former primary lacks"
+                      + " the newer commits; only an operator can discard them")
               .saying(facts -> facts.snapshot().diagnosis().evidence()),
           row(
                   "competing-primaries",
-                  "a node takes writes beside the published primary, on a later timeline or where"
-                      + " nothing may be done to it",
+                  "another node accepts writes alongside the published primary, and is"
+                      + " on a later timeline or must not be fenced",
                   facts ->
                       facts.writable().size() > 1
                           && (facts.primaryWrites() || facts.cluster().primary() == null)
                           && facts.strays().stream().anyMatch(stray -> !behind(facts, stray)),
                   Outcome.REFUSE,
-                  "both may hold rows the other lacks: which history counts is for an operator")
+                  "each may have commits that the other lacks, so an operator must"
+                      + " choose the primary")
               .saying(RuleTable::competing),
           row(
                   "unfenced-primary",
-                  "an old primary is up beside the published one, and lets nobody fence it",
+                  "a former primary is running alongside the published primary and"
+                      + " cannot be fenced",
                   facts -> facts.primaryWrites() && unfenced(facts).isPresent(),
                   Outcome.REFUSE,
-                  "what is written there is on no other node: it has to be stopped on its host")
+                  "writes to it reach no other node, so it must be stopped on its host")
               .saying(facts -> unfenced(facts).orElseThrow()),
           row(
                   "first-primary",
-                  "the cluster has no published primary and exactly one node takes writes",
+                  "the cluster has no published primary, and exactly one node accepts" + " writes",
                   facts ->
                       facts.cluster().primary() == null
                           && facts.writable().size() == 1
                           && !facts.cluster().paused(),
                   Outcome.ADOPT,
-                  "the servers know best who their primary is")
-              .saying(facts -> facts.writable().getFirst().node().name() + " takes writes")
+                  "the only writable node is the primary")
+              .saying(facts -> facts.writable().getFirst().node().name() + " accepts writes")
               .about(facts -> facts.writable().getFirst()),
           row(
               "promoted-by-hand",
-              "a node began to take writes after the published primary was lost, and lacks what"
-                  + " that one had",
+              "a node started accepting writes after the published primary failed, but"
+                  + " lacks some of its WAL",
               facts -> promotedByHand(facts).isPresent(),
               Outcome.REFUSE,
-              "whoever promoted it led clients there: another primary beside it, or rows given"
-                  + " up, are for an operator"),
+              "clients may already be using that node, so an operator must decide which"
+                  + " data to keep"),
           row(
                   "takes-writes",
-                  "a failover was ordered and the primary takes writes",
+                  "a manual failover was requested, but the primary accepts writes",
                   facts -> facts.order() != null && facts.diagnosis().takesWrites(),
                   Outcome.REFUSE,
-                  "a switchover loses nothing, and leaves one primary only")
-              .saying(facts -> facts.snapshot().diagnosis().evidence() + ": order a switchover"),
+                  "a switchover loses no data and cannot cause split brain")
+              .saying(
+                  facts -> facts.snapshot().diagnosis().evidence() + "; use a switchover instead"),
           row(
               "healthy",
-              "the primary takes writes and every standby streams",
+              "the primary accepts writes, and all standbys are streaming",
               facts -> facts.diagnosis() == Kind.HEALTHY,
               Outcome.NOTHING,
-              "nothing is wrong"),
+              "no action is needed"),
           row(
               "degraded",
-              "the primary takes writes and a standby is missing",
+              "the primary accepts writes, but a standby is not streaming",
               facts -> facts.diagnosis() == Kind.DEGRADED,
               Outcome.WATCH,
               "a failover would not bring a standby back"),
           row(
               "commits-stalled",
-              "the primary answers, and its commits wait for synchronous standbys",
+              "the primary responds, but its commits are waiting for synchronous standbys",
               facts -> facts.diagnosis() == Kind.COMMITS_STALLED,
               Outcome.WATCH,
-              "whoever was promoted would have to wait for the same standbys"),
+              "a new primary would wait for the same standbys"),
           row(
               "writes-stalled",
-              "the primary answers, its writes do not come through, and the policy alerts only, or"
-                  + " only room for data is missing",
+              "the primary responds but cannot complete writes, and either the policy"
+                  + " only alerts or it is out of disk space or transaction IDs",
               facts -> facts.merely(Kind.WRITES_STALLED),
               Outcome.WATCH,
-              "reads go on, and only the policy may give them up for writes; where room is missing,"
-                  + " the standbys hold the same"),
+              "reads still work, so a failover must be enabled in the policy; it would"
+                  + " not fix a lack of space, because the standbys hold the same data"),
           row(
                   "quiesce-left",
-                  "the published primary is quiesced, no switchover is under way, and nobody was"
-                      + " promoted in its place",
+                  "the published primary is quiesced, no switchover is in progress, and"
+                      + " no other node was promoted",
                   facts ->
                       facts.merely(Kind.NO_PRIMARY)
                           && quiesced(facts).isPresent()
                           && facts.snapshot().observations().complete()
                           && Succession.usurper(facts.snapshot().observations()).isEmpty(),
                   Outcome.RELEASE,
-                  "whoever slept in the middle of a switchover took its writers away after the"
-                      + " switchover had been undone")
+                  "an instance that stalled during a switchover blocked writes after"
+                      + " the switchover was rolled back")
               .saying(facts ->
                   quiesced(facts).orElseThrow().node().name()
                       + " was quiesced for a switchover that has ended")
@@ -178,105 +183,109 @@ public final class RuleTable {
                       + " outside it",
                   facts -> facts.merely(Kind.FOLLOWING),
                   Outcome.NOTHING,
-                  "it is another cluster's copy, as a standby cluster of Patroni is")
+                  "the cluster is a replica of another cluster, such as a Patroni"
+                      + " standby cluster")
               .saying(facts -> facts.snapshot().diagnosis().evidence()),
           row(
               "no-primary",
-              "the published primary takes no writes, nor does any other node",
+              "neither the published primary nor any other node accepts writes",
               facts -> facts.merely(Kind.NO_PRIMARY),
               Outcome.REFUSE,
-              "somebody made it so on purpose: an operator must say what is meant"),
+              "this is usually deliberate, so an operator must decide"),
           row(
               "primary-rejecting",
-              "the primary answers, and takes no connection of ours",
+              "the primary responds but rejects monitoring connections",
               facts -> facts.merely(Kind.PRIMARY_REJECTING),
               Outcome.WATCH,
-              "full, starting or refusing our password is not death"),
+              "a server that is starting, is out of connection slots or rejects a"
+                  + " password is still running"),
           row(
                   "seen-by-others",
-                  "the primary cannot be used from here, and it answers another observer",
+                  "this instance cannot reach the primary, but another instance can",
                   facts ->
                       facts.diagnosis().lost() && !facts.calledFor() && !facts.seenBy().isEmpty(),
                   Outcome.WATCH,
-                  "it is this observer's problem, not the primary's")
+                  "the problem is this instance's connection, not the primary")
               .saying(RuleTable::seenByOthers),
           row(
               "primary-unreachable",
-              "only observers have lost the primary: a standby still streams from it",
+              "monitoring cannot reach the primary, but a standby is still streaming" + " from it",
               facts -> facts.merely(Kind.PRIMARY_UNREACHABLE),
               Outcome.WATCH,
-              "its clients and standbys may well still reach it"),
+              "the primary is running, and clients may still reach it"),
           row(
                   LEFT_CUT,
-                  "the primary is lost for the silence limit, no failover is recorded, and all other"
-                      + " nodes answer as standbys without an upstream",
+                  "the primary has been unavailable for the silence limit, no failover"
+                      + " is recorded, and all other nodes are standbys without an upstream",
                   facts -> facts.leftCut() && facts.outOfReach().isEmpty(),
                   Outcome.ASK_WITNESSES,
-                  "a failover cut them whose records were lost: they get their upstream back, to bear"
-                      + " witness")
+                  "a failover whose record was lost detached the standbys; their"
+                      + " primary_conninfo is restored so that they can check the primary")
               .saying(facts ->
                   facts.snapshot().diagnosis().evidence()
-                      + ": every standby was left cut, and gets its upstream back"),
+                      + "; all standbys were left detached, so their primary_conninfo is"
+                      + " being restored"),
           row(
                   "left-cut-in-part",
-                  "the same, but a node does not answer or is in maintenance",
+                  "the standbys were left detached, and a node is unresponsive or in"
+                      + " maintenance",
                   Facts::leftCut,
                   Outcome.REFUSE,
-                  "whoever is out of reach may have been promoted")
+                  "that node may have been promoted")
               .saying(facts ->
-                  "%s; the standbys that answer have no upstream (primary_conninfo), and %s may have been promoted: start it, or end its maintenance; or order a failover"
+                  "%s; the reachable standbys have an empty primary_conninfo, and %s may have been promoted; start it, end its maintenance, or fail over manually"
                       .formatted(
                           facts.snapshot().diagnosis().evidence(),
                           String.join(", ", facts.outOfReach()))),
           row(
               "primary-suspected",
-              "the primary cannot be used from here, and nothing is proved",
+              "this instance cannot reach the primary, and the failure is not confirmed",
               facts -> facts.merely(Kind.PRIMARY_SUSPECTED),
               Outcome.ASK_WITNESSES,
-              "suspicion is fast, confirmation is evidence"),
+              "the standbys must confirm the failure before a failover starts"),
           row(
                   "vetoed",
-                  "a failover is called for, and a guard forbids to act",
+                  "a failover is required, but a guard blocks it",
                   facts -> facts.calledFor() && !facts.vetoes().isEmpty(),
                   Outcome.REFUSE,
-                  "every guard names how an operator lifts it")
+                  "each guard states how to resolve or override it")
               .saying(facts ->
                   facts.vetoes().stream().map(Veto::reason).collect(Collectors.joining("; "))),
           row(
                   CompetingHistories.COMPETING,
-                  "a failover is called for, and a standby is on a timeline that the primary never"
-                      + " was on",
+                  "a failover is required, but a standby is on a timeline that the"
+                      + " primary was never on",
                   facts -> facts.calledFor() && facts.competingHistories().isPresent(),
                   Outcome.REFUSE,
-                  "each history may hold rows the other lacks: which one counts is for an operator")
+                  "each timeline may have commits that the other lacks, so an operator"
+                      + " must choose one")
               .saying(facts -> facts.competingHistories().map(Refusal::reason).orElse("")),
           row(
                   "no-candidate",
-                  "a failover is called for, and no standby may be promoted",
+                  "a failover is required, but no standby can be promoted",
                   facts -> facts.calledFor() && facts.loss() == null,
                   Outcome.REFUSE,
-                  "there is nobody to promote")
+                  "a failover needs an eligible standby")
               .saying(facts -> Candidates.whyNone(facts.candidates())),
           row(
                   Losses.LOSS,
-                  "a failover is called for, and a promotion may lose more than the policy allows",
+                  "a failover is required, but it may lose more data than the policy allows",
                   facts -> facts.calledFor() && refusedBy(facts, Losses.LOSS),
                   Outcome.REFUSE,
-                  "acknowledged rows are given up by a person, or by a policy that says so")
+                  "only an operator or the policy can accept the loss of acknowledged" + " commits")
               .saying(facts -> facts.lossRefused().map(Refusal::reason).orElse("")),
           row(
                   Losses.UNSTOPPED,
-                  "a failover is called for, the primary may still live, and no quorum of standbys"
-                      + " stops all its clients",
+                  "a failover is required, but the primary may still be running, and"
+                      + " detaching its standbys would not block all its commits",
                   facts -> facts.calledFor() && refusedBy(facts, Losses.UNSTOPPED),
                   Outcome.REFUSE,
-                  "it may go on acknowledging writes beside a new primary, and nobody could stop"
-                      + " it")
+                  "it could keep acknowledging writes alongside the new primary (split" + " brain)")
               .saying(facts -> facts.lossRefused().map(Refusal::reason).orElse("")),
           row(
                   WITHOUT_ROOM,
-                  "an operator ordered the failover of a primary that lacks only room for data or"
-                      + " transaction IDs, and does not lift no-room",
+                  "an operator requested the failover of a primary that is out of disk"
+                      + " space or transaction IDs, without the no-room override",
                   facts ->
                       facts.calledFor()
                           && facts.order() != null
@@ -284,45 +293,50 @@ public final class RuleTable {
                           && facts.snapshot().observations().lackRoom()
                           && !Order.lifted(facts.order(), Obstacles.NO_ROOM),
                   Outcome.FAIL_OVER,
-                  "it is ordered; a dry run names the risk, since the standbys hold the same data")
+                  "the request is executed; a dry run warns that the standbys hold the"
+                      + " same data")
               .saying(RuleTable::ordered),
           row(
                   "ordered",
-                  "an operator ordered the failover, and nothing that cannot be lifted forbids it",
+                  "an operator requested the failover, and no remaining guard or rule"
+                      + " blocks it",
                   facts -> facts.calledFor() && facts.order() != null,
                   Outcome.FAIL_OVER,
-                  "an operator has taken upon them what the order lifts")
+                  "the operator has accepted the risk of each override")
               .saying(RuleTable::ordered),
           row(
                   "writes-given-up",
-                  "the primary answers, its writes do not come through, and the policy fails over",
+                  "the primary responds but cannot complete writes, and the policy"
+                      + " requires a failover in that case",
                   facts -> facts.calledFor() && facts.diagnosis() == Kind.WRITES_STALLED,
                   Outcome.FAIL_OVER,
-                  "the owner wants writes more than the reads of a primary that takes none")
+                  "the policy gives restoring writes priority over uninterrupted reads")
               .saying(RuleTable::dead),
           row(
                   "primary-dead",
-                  "nobody can use the primary, and nothing forbids to act",
+                  "the primary is confirmed down, and nothing blocks a failover",
                   Facts::calledFor,
                   Outcome.FAIL_OVER,
-                  "proof by the socket, the witnesses and the observers asked for")
+                  "the probe, the standbys and the required number of instances all"
+                      + " confirm the failure")
               .saying(RuleTable::dead),
           row(
                   "stray-left-alone",
-                  "a node takes writes on an earlier timeline, and it is in maintenance, holds"
-                      + " another database, or the cluster is paused",
+                  "a node accepts writes on an earlier timeline, but it is in"
+                      + " maintenance or has a different system identifier, or the cluster is"
+                      + " paused",
                   facts -> facts.strays().stream().anyMatch(stray -> behind(facts, stray)),
                   Outcome.REFUSE,
-                  "an operator works there, or has stopped every action: it is shown, not touched")
+                  "an operator may be working on it, so it is reported but not fenced")
               .saying(RuleTable::leftAlone),
           row(
               "unknown",
-              "too little was seen",
+              "there are too few observations",
               facts -> true,
               Outcome.WATCH,
-              "what is not known is not acted on"));
+              "no action is taken without evidence"));
 
-  /** The first row that applies. A snapshot asks by {@link Snapshot#decide}. */
+  /** Applies the first matching rule. Most callers use {@link Snapshot#decide}. */
   public static Decision decide(Facts facts) {
     Rule rule = ROWS.stream().filter(row -> row.applies().test(facts)).findFirst().orElseThrow();
     return new Decision(
@@ -338,10 +352,10 @@ public final class RuleTable {
   }
 
   /**
-   * What forbids a failover for as long as nobody acts: where something else still does once the
-   * guards that time ends have passed, whoever waited for those would wait in vain.
+   * Returns the decision that would still block the failover after all timed guards have expired,
+   * so that an operator does not wait in vain. If there is none, returns the given decision.
    *
-   * @param decision about that snapshot
+   * @param decision the decision for this snapshot
    */
   public static Decision lasting(Snapshot snapshot, Decision decision) {
     return decision.vetoes().stream()
@@ -354,9 +368,9 @@ public final class RuleTable {
   }
 
   /**
-   * After how long the program fails over by itself, where only guards forbid it that time ends.
+   * Returns the time until an automatic failover starts, if only timed guards block it.
    *
-   * @param decision about that snapshot
+   * @param decision the decision for this snapshot
    */
   public static Optional<Duration> failsOverIn(Snapshot snapshot, Decision decision) {
     List<Long> remaining =
@@ -370,7 +384,7 @@ public final class RuleTable {
         : Optional.empty();
   }
 
-  /** The published primary, as a switchover leaves it; empty where people forbid to touch it. */
+  /** Returns the published primary if it is quiesced, unless a pause or maintenance protects it. */
   private static Optional<NodeObservations> quiesced(Facts facts) {
     return facts
         .snapshot()
@@ -384,7 +398,7 @@ public final class RuleTable {
     return facts.successor().orElseThrow();
   }
 
-  /** An order to promote another node, whatever history that has, may pass it over. */
+  /** Finds a manually promoted node, unless the request overrides competing timelines. */
   private static Optional<NodeObservations> promotedByHand(Facts facts) {
     boolean primaryGone =
         facts.diagnosis() == Kind.PRIMARY_DEAD || facts.diagnosis() == Kind.NO_PRIMARY;
@@ -397,7 +411,7 @@ public final class RuleTable {
         : Optional.empty();
   }
 
-  /** Of the old primary that nobody can fence, and takes writes or may do so. */
+  /** Describes a former primary that cannot be fenced and may be accepting writes. */
   private static Optional<String> unfenced(Facts facts) {
     return facts.circumstances().unfenced().stream()
         .flatMap(known ->
@@ -414,12 +428,13 @@ public final class RuleTable {
   private static String unfenced(NodeObservations old, String why) {
     return old.takesWrites()
         ? old.node().name()
-            + " takes writes beside the published primary and could not be fenced: "
+            + " accepts writes alongside the published primary and could not be fenced: "
             + why
-            + "; stop it on its host, or give the program's role the right to ALTER SYSTEM there"
-        : "%s was the primary before, is up again and %s: it may take writes beside the published"
+            + "; stop PostgreSQL on its host, or grant the monitoring role the ALTER"
+            + " SYSTEM privilege there"
+        : "former primary %s is running again but %s; it may be accepting writes (split brain)"
                 .formatted(old.node().name(), why)
-            + " one; stop it on its host, or let the program in, so that it can fence it";
+            + "; stop PostgreSQL on its host, or let Failover Dashboard connect and fence it";
   }
 
   private static boolean ahead(Facts facts, NodeObservations stray) {
@@ -431,8 +446,8 @@ public final class RuleTable {
   }
 
   /**
-   * Two that are promoted one after the other from the same timeline both call theirs the next. Of
-   * those the published one counts, as long as it takes writes.
+   * Two nodes promoted from the same timeline choose the same new timeline number. The published
+   * one wins as long as it accepts writes.
    */
   private static boolean beside(Facts facts, NodeObservations stray) {
     return facts.writable().size() > facts.strays().size()
@@ -456,9 +471,9 @@ public final class RuleTable {
     }
     if (facts.circumstances().unfenced().stream()
         .anyMatch(known -> known.node().equals(stray.node().id()))) {
-      return "its server does not let the program do it";
+      return "the server rejected the fencing attempt";
     }
-    return ofThisDatabase(facts, stray) ? null : "it holds another database";
+    return ofThisDatabase(facts, stray) ? null : "it has a different system identifier";
   }
 
   private static boolean ofThisDatabase(Facts facts, NodeObservations stray) {
@@ -485,14 +500,14 @@ public final class RuleTable {
             node.node().name()
                 + " on timeline "
                 + node.current().map(ServerState::timeline).orElse(0))
-        .collect(Collectors.joining(" and ", "take writes: ", beside));
+        .collect(Collectors.joining(" and ", "multiple nodes accept writes: ", beside));
   }
 
   private static String seenByOthers(Facts facts) {
     return facts.snapshot().diagnosis().evidence()
-        + "; it answers "
+        + "; the primary still responds to instance "
         + String.join(", ", facts.seenBy())
-        + ", so that the trouble is between it and "
+        + ", so the problem is its connection to instance "
         + facts.snapshot().votes().stream()
             .filter(vote -> !vote.seesPrimary())
             .map(Vote::observer)
@@ -505,7 +520,7 @@ public final class RuleTable {
 
   private static String ordered(Facts facts) {
     Order order = Objects.requireNonNull(facts.order());
-    return "ordered by %s: %s; %s".formatted(order.actor().name(), order.reason(), dead(facts));
+    return "requested by %s: %s; %s".formatted(order.actor().name(), order.reason(), dead(facts));
   }
 
   private static String dead(Facts facts) {
@@ -517,17 +532,22 @@ public final class RuleTable {
             .filter(candidate -> candidate.blockedBy() != null)
             .map(candidate -> "; " + candidate.node().name() + " " + candidate.blockedBy())
             .collect(Collectors.joining());
-    return facts.snapshot().diagnosis().evidence() + "; " + next + " is next" + lost + barred;
+    return facts.snapshot().diagnosis().evidence()
+        + "; "
+        + next
+        + " is the promotion candidate"
+        + lost
+        + barred;
   }
 
   /**
    * One row of the rule table.
    *
-   * @param id stable; every event caused by the row carries it
-   * @param condition the condition in words
-   * @param why why the outcome is right, in words
-   * @param reason a sentence about this very case
-   * @param subject the node to adopt or to fence
+   * @param id the stable id, included in every event that the rule causes
+   * @param condition the condition, for the manual
+   * @param why the rationale, for the manual
+   * @param reason explains a specific decision
+   * @param subject selects the node to adopt or fence
    */
   record Rule(
       String id,
@@ -538,7 +558,7 @@ public final class RuleTable {
       Function<Facts, String> reason,
       Function<Facts, @Nullable NodeId> subject) {
 
-    /** A row whose reason is the diagnosis' own evidence. */
+    /** Creates a rule whose reason is the evidence of the diagnosis. */
     static Rule row(
         String id, String condition, Predicate<Facts> applies, Outcome outcome, String why) {
       return new Rule(

@@ -6,18 +6,18 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
- * Whether a failover that somebody ordered has to be approved by another person: where the policy
- * asks for it, and as soon as it cannot be excluded that something acknowledged is lost. What
- * nobody ordered never waits for anybody: there the policy's limit of what may be lost counts.
+ * Decides whether a manual failover needs a second user's approval: it does if the policy requires
+ * approvals and data loss cannot be ruled out. Automatic failovers never wait for approval; the
+ * policy's data loss limit applies to them.
  */
 public final class SecondPerson {
-  /** Stands for the rule where an order is refused for want of an approval. */
+  /** The rule id of a request that is refused for lack of approval. */
   public static final String RULE = "second-person";
 
   private SecondPerson() {}
 
   /**
-   * @param decision on the order, as it would be carried out
+   * @param decision the decision on the request
    */
   public static boolean needed(Policy policy, Decision decision) {
     return policy.approvalRequired()
@@ -25,7 +25,7 @@ public final class SecondPerson {
         && (decision.loss() == null || decision.loss().isAtRisk());
   }
 
-  /** What is refused anyhow needs no approval. */
+  /** A request that is refused anyway needs no approval. */
   private static boolean mayBeCarriedOut(Outcome outcome) {
     return switch (outcome) {
       case FAIL_OVER, ASK_WITNESSES -> true;
@@ -33,16 +33,17 @@ public final class SecondPerson {
     };
   }
 
-  /** That decision, refused: it was recorded without an approval, and could lose data by now. */
+  /** Refuses a request that needed no approval when it was made, but could lose data now. */
   public static Decision refused(Decision decision) {
     Loss loss = decision.loss();
-    String risk = loss == null ? "what would be lost is unknown" : loss.sentence();
+    String risk = loss == null ? "the amount is unknown" : loss.sentence();
     return new Decision(
         RULE,
         Outcome.REFUSE,
-        "the policy asks for a second person's approval, since data can be lost by now: "
+        "the policy requires a second user's approval, because the failover could now"
+            + " lose data: "
             + risk
-            + "; order it again",
+            + "; request the failover again",
         decision.subject(),
         decision.candidates(),
         loss,

@@ -10,16 +10,15 @@ import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 
 /**
- * The {@code application_name} by which a server has to stream once it is made a standby: by
- * another one no commit would count it (PostgreSQL manual, 19.6.2).
+ * Chooses the {@code application_name} for a server that becomes a standby. It must match {@code
+ * synchronous_standby_names}, or the standby cannot confirm commits (PostgreSQL manual, 19.6.2).
  */
 public final class StandbyName {
   private StandbyName() {}
 
   /**
-   * The one that the primary lists in {@code synchronous_standby_names}, or else the server itself,
-   * since all of a cluster share that setting; where neither does, the node's. One that was never a
-   * standby may not tell its own.
+   * Returns the matching name in the primary's {@code synchronous_standby_names}, else in the
+   * server's own, else the node name. A server that was never a standby may not report a name.
    */
   public static String of(NodeObservations server, ClusterObservations cluster) {
     String node = server.node().name();
@@ -43,9 +42,9 @@ public final class StandbyName {
         .orElse(node);
   }
 
-  /** A node, and the name under which it reports. */
+  /** A node name and its {@code application_name}. */
   record Named(String node, String name) {
-    /** What precedes their common end in both. */
+    /** Returns both names without their common suffix. */
     private Named rule() {
       int end = 0;
       while (end < Math.min(node.length(), name.length())
@@ -58,9 +57,9 @@ public final class StandbyName {
   }
 
   /**
-   * How a node may be listed that never told its name. Names there are mostly written without
-   * quotes, which leaves no hyphens, and nodes have no underscores; or people name all by one rule,
-   * as {@code pg1} and {@code pg2} for {@code billing-1} and {@code billing-2}.
+   * Guesses the names under which a node may be listed: its own, its own with underscores for
+   * hyphens (unquoted names allow no hyphens), or one that follows the pattern of the other nodes,
+   * such as {@code pg2} for {@code billing-2}.
    */
   static Stream<String> likely(String node, List<Named> others) {
     List<Named> rules = others.stream().map(Named::rule).distinct().toList();

@@ -14,26 +14,27 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when too large a share of the fleet fails together and no lost region explains it, and
- * then keeps every automatic failover back until an operator releases it, until a lost region
- * explains what still fails, or until every cluster has been well for a while.
+ * Detects mass failures and holds the state of the mass-failover circuit breaker. The breaker trips
+ * when too many clusters fail at once and no region outage explains it. It blocks automatic
+ * failovers until an operator releases it, a region outage explains the remaining failures, or all
+ * clusters have been healthy for a while.
  *
- * <p>Clusters fail together when they were all failing within a short window: one that was failed
- * over in between still counts, so that a storm is noticed whose first gusts were answered. After a
- * release those that were failing then no longer count until they were well; nor does a cluster
- * that was failing a while before others do, as one that nobody may replace, or one that was lost
- * with its region before another region is. Where nobody elsewhere testifies that its place alone
- * is at fault, that while is longer.
+ * <p>Failures count together if they fall within a short window, even if some clusters were already
+ * failed over. A cluster is excluded until it recovers if it was failing at a release, or well
+ * before the others. That exclusion takes longer if no other region confirms that the failure is
+ * local.
  *
- * <p>Times are the observer's monotonic clock. Safe for use by several threads.
+ * <p>Times are on this instance's monotonic clock. Thread-safe.
  */
 public final class StormBrake {
   /**
-   * @param share the brake goes on when at least one in so many clusters fails
-   * @param atLeast and at least so many: two that share a region may well fail together
-   * @param together failing so shortly after one another counts as at once
-   * @param known what has been failing for so long while the brake was off belongs to no storm,
-   *     whatever explains it
+   * The thresholds of the circuit breaker.
+   *
+   * @param share it trips when at least one in this many clusters fails
+   * @param atLeast the minimum number of failing clusters; two in one region can easily fail
+   *     together
+   * @param together the window within which failures are simultaneous
+   * @param known a cluster that has failed for this long without tripping the breaker is excluded
    */
   public record Limits(int share, int atLeast, Duration together, Duration known) {
     public static final Limits DEFAULT =
@@ -41,7 +42,7 @@ public final class StormBrake {
   }
 
   /**
-   * @param explained whether a lost region explained it once
+   * @param explained whether a region outage has explained this failure
    */
   private record Failing(Loss loss, long firstNanos, long lastNanos, boolean explained) {
     Failing explain() {
@@ -61,9 +62,9 @@ public final class StormBrake {
   }
 
   /**
-   * Takes in which clusters fail now.
+   * Updates the state from the clusters that are failing now.
    *
-   * @return the storm while the brake is on
+   * @return the mass failure, if the circuit breaker is tripped
    */
   public synchronized Optional<Storm> look(FleetView fleet, long nowNanos) {
     Map<ClusterId, Loss> losses = fleet.losses(nowNanos);
@@ -93,7 +94,7 @@ public final class StormBrake {
   private void takeIn(ClusterId cluster, Loss loss, FleetView fleet, long nowNanos) {
     Failing before = lately.get(cluster);
     if (before != null && !before.loss().region().equals(loss.region())) {
-      // The primary is another one: the cluster was failed over, and fails again.
+      // The cluster was failed over, and its new primary has failed too.
       before = null;
     }
     long first = before == null ? nowNanos : before.firstNanos();
@@ -121,12 +122,14 @@ public final class StormBrake {
     return failing.stream().map(Failing::loss).toList();
   }
 
-  /** True while the brake is on, as of the last look. */
+  /** Whether the circuit breaker is tripped, as of the last update. */
   public synchronized boolean on() {
     return onSinceNanos != null;
   }
 
-  /** The storm as of the last look; empty while the brake is off. */
+  /**
+   * Returns the mass failure as of the last update; empty if the circuit breaker is not tripped.
+   */
   public synchronized Optional<Storm> storm(long nowNanos) {
     return onSinceNanos == null
         ? Optional.empty()
@@ -135,10 +138,7 @@ public final class StormBrake {
                 lately.size(), lastWatched, Duration.ofNanos(nowNanos - onSinceNanos), picture));
   }
 
-  /**
-   * The storm there would be, were the fleet to look like this. Nothing is taken in: what is only
-   * supposed must not put the brake on.
-   */
+  /** Predicts the result for a hypothetical fleet, without changing the circuit breaker. */
   public synchronized Optional<Storm> foresee(FleetView supposed, long nowNanos) {
     Map<ClusterId, Loss> together = new HashMap<>(supposed.losses(nowNanos));
     together.keySet().removeAll(apart);
@@ -159,10 +159,10 @@ public final class StormBrake {
   }
 
   /**
-   * An operator takes the brake off: what fails now is no storm. While it is off there is nothing
-   * to take off: what fails by then counts as before.
+   * Releases the circuit breaker and excludes the current failures. Has no effect unless it is
+   * tripped.
    *
-   * @return whether it was on
+   * @return whether it was tripped
    */
   public synchronized boolean release() {
     if (onSinceNanos == null) {

@@ -11,41 +11,42 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.jspecify.annotations.Nullable;
 
-/** The guards of a switchover: each is a reason not to begin one, whoever the target is. */
+/** The safety checks that can block a switchover, whatever its target. */
 enum SwitchoverGuard {
   PAUSED("resume the cluster", snapshot -> Guard.paused(snapshot.observations().cluster())),
 
   FAILOVER_RUNNING(
-      "wait until it has ended",
+      "wait until it has finished",
       snapshot ->
           snapshot.circumstances().failoverRunning()
-              ? "a failover or switchover of this cluster has begun and not ended"
+              ? "a failover or switchover of this cluster is in progress"
               : null),
 
   NOT_LEADING(
-      "nothing to do: the observer that leads acts",
+      "no action is needed: the leader instance performs the switchover",
       snapshot ->
           snapshot.circumstances().controlDatabaseUp() && !snapshot.circumstances().leading()
-              ? "another observer leads"
+              ? "another instance is the leader"
               : null),
 
   CONTROL_DATABASE_DOWN(
-      "bring the control database back",
+      "make the control database available again",
       snapshot ->
           snapshot.circumstances().controlDatabaseUp()
               ? null
-              : "the control database does not answer, and no switchover begins without it"),
+              : "the control database is unavailable, and a switchover cannot start"
+                  + " without it"),
 
-  /** Whoever took over would have to wait for the same standbys. */
+  /** A new primary would wait for the same standbys. */
   COMMITS_STALLED(
-      "start a standby that commits wait for, or let them go on without one",
+      "start a synchronous standby, or allow commits without one",
       snapshot ->
           snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
               ? snapshot.diagnosis().evidence()
               : null),
 
   PRIMARY_NOT_WELL(
-      "order a failover when the primary is gone",
+      "if the primary is down, use a failover instead",
       snapshot ->
           switch (snapshot.diagnosis().kind()) {
             case HEALTHY, DEGRADED, COMMITS_STALLED -> null;
@@ -58,17 +59,17 @@ enum SwitchoverGuard {
                 FOLLOWING,
                 TWO_PRIMARIES,
                 UNKNOWN ->
-                "the primary does not do well: " + snapshot.diagnosis().evidence();
+                "the primary is not healthy: " + snapshot.diagnosis().evidence();
           }),
 
   PRIMARY_IN_MAINTENANCE(
-      "end the primary's maintenance",
+      "take the primary out of maintenance",
       snapshot ->
           Guard.maintained(snapshot)
               .map(node ->
                   "the primary is in maintenance"
                       + HandsOff.told(node.maintainedBy())
-                      + ": nothing may be done to it")
+                      + " and must not be changed")
               .orElse(null));
 
   private final String override;

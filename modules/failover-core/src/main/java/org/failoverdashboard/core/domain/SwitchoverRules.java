@@ -14,14 +14,16 @@ import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a switchover that somebody ordered may begin, and to which standby. */
+/** Decides whether a requested switchover can start, and chooses its target. */
 public final class SwitchoverRules {
   private SwitchoverRules() {}
 
   /**
-   * @param wanted the standby that was named; null when the best one is meant
-   * @param readiness what the servers said when they were asked for it
-   * @return SWITCH_OVER to its subject, or REFUSE
+   * Decides on a switchover request.
+   *
+   * @param wanted the requested standby; null for the best candidate
+   * @param readiness the result of the readiness checks
+   * @return SWITCH_OVER with the target as its subject, or REFUSE
    */
   public static Decision decide(Snapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     return decide(snapshot, wanted, readiness, vetoes(snapshot, readiness));
@@ -33,7 +35,9 @@ public final class SwitchoverRules {
     if (!snapshot.observations().cluster().policy().drillsAllowed()) {
       vetoes.add(
           new Veto(
-              "drills-not-allowed", "the policy allows no drills", "allow drills in the policy"));
+              "drills-not-allowed",
+              "the policy does not allow drills",
+              "allow drills in the policy"));
     }
     return decide(snapshot, wanted, readiness, vetoes);
   }
@@ -63,7 +67,7 @@ public final class SwitchoverRules {
         "switchover-ordered",
         Outcome.SWITCH_OVER,
         target.node().name()
-            + " becomes the primary; nothing acknowledged is lost"
+            + " becomes the primary; no acknowledged commit is lost"
             + ReadinessRules.afterwards(target.node(), readiness),
         target.node().id(),
         targets,

@@ -20,11 +20,11 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * To which standbys a primary may be switched over: a failover's candidates that also stream, lag
- * little, and would find enough standbys for their own synchronous commits.
+ * Ranks the standbys as switchover targets. A target must be a failover candidate that is
+ * streaming, has little lag, and would have enough synchronous standbys of its own.
  */
 public final class SwitchoverTargets {
-  /** In bytes: one WAL segment of the usual size. The primary takes no writes while it is sent. */
+  /** The maximum lag in bytes: one default WAL segment. Writes are blocked while it is sent. */
   static final long MOST_LAG = 16L << 20;
 
   private static final List<BiFunction<Snapshot, NodeObservations, @Nullable String>> BARS =
@@ -37,9 +37,9 @@ public final class SwitchoverTargets {
   private SwitchoverTargets() {}
 
   /**
-   * Every standby, the preferred first, the barred ones last; nobody when the primary is unknown.
+   * Returns the standbys in order of preference, ineligible ones last; none without a primary.
    *
-   * @param wanted the one that was named, so that no other is meant; null when any may be
+   * @param wanted the requested standby; null if any may be chosen
    */
   static List<Candidate> of(Snapshot snapshot, @Nullable NodeId wanted, Readiness readiness) {
     Policy policy = snapshot.observations().cluster().policy();
@@ -52,15 +52,16 @@ public final class SwitchoverTargets {
                 : candidate)
         .map(candidate ->
             candidate.eligible() && wanted != null && !wanted.equals(candidate.node().id())
-                ? candidate.barred("is not the one that was ordered")
+                ? candidate.barred("is not the requested target")
                 : candidate)
         .sorted(preference(policy))
         .toList();
   }
 
   /**
-   * Whether it streams from the primary, lags no more than is waited for, and would find its
-   * standbys, or more than there are: whatever else is missing comes by itself after a start.
+   * Whether the standby streams from the primary within the lag limit, and either would have enough
+   * synchronous standbys or all standbys are already streaming. These are the conditions that
+   * resolve on their own after a start.
    */
   public static boolean keepsUp(Snapshot snapshot, NodeId standby) {
     return snapshot
@@ -75,8 +76,8 @@ public final class SwitchoverTargets {
   }
 
   /**
-   * A lost primary may be replaced within a closed region, and by a standby there that somebody
-   * names; one that does well is to leave it, and enters none.
+   * Unlike a failover, a switchover never moves the primary into a closed region, and keeps it in
+   * one only for an explicit target.
    */
   private static Candidate leaving(Candidate candidate, @Nullable NodeId wanted) {
     Node node = candidate.node();
@@ -84,7 +85,7 @@ public final class SwitchoverTargets {
     boolean enters = Candidates.closed(node).equals(candidate.blockedBy());
     return stays || enters
         ? candidate.barred(
-            "stands in " + node.region() + ", which is closed: bring the region home")
+            "is in region " + node.region() + ", which is closed; fail back the region first")
         : candidate;
   }
 
@@ -103,7 +104,7 @@ public final class SwitchoverTargets {
 
   private static @Nullable String doesNotStream(Snapshot snapshot, NodeObservations target) {
     if (!streams(target)) {
-      return "does not stream from the primary";
+      return "is not streaming from the primary";
     }
     return LostStandby.feeder(snapshot.observations(), target)
         .map(feeder -> "streams from " + feeder.name() + ", not from the primary")
@@ -119,20 +120,20 @@ public final class SwitchoverTargets {
             .orElse(Long.MAX_VALUE);
     return behind <= MOST_LAG
         ? null
-        : "lags %s behind the primary, at most %s are waited for"
+        : "is %s behind the primary, and the limit for a switchover is %s"
             .formatted(Amounts.bytes(behind), Amounts.bytes(MOST_LAG));
   }
 
-  /** What it has received it has to replay before it takes writes. */
+  /** A standby must replay all received WAL before it accepts writes. */
   private static @Nullable String isHeldUp(Snapshot snapshot, NodeObservations target) {
     String heldUpBy =
         target.current().map(ServerState::recovery).map(Recovery::heldUpBy).orElse(null);
     return heldUpBy == null || heldUpBy.equals(Recovery.BY_SESSIONS)
         ? null
-        : "would not take writes soon: " + heldUpBy;
+        : "would be slow to promote: " + heldUpBy;
   }
 
-  /** The old primary comes back later, and does not count. */
+  /** The former primary does not count, because it rejoins later. */
   private static @Nullable String wouldWaitForStandbys(Snapshot snapshot, NodeObservations target) {
     List<Node> followers =
         snapshot.observations().others().stream()
@@ -140,7 +141,7 @@ public final class SwitchoverTargets {
             .map(NodeObservations::node)
             .toList();
     return Quorum.whyPromotedWaits(snapshot, target.node().id(), followers)
-        .map(lacking -> lacking + ", until the old primary is back")
+        .map(lacking -> lacking + ", until the former primary has rejoined")
         .orElse(null);
   }
 

@@ -14,16 +14,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * For how many of which receivers a commit of the old primary waited.
+ * The synchronous quorum of the former primary: which standbys could confirm a commit, and how many
+ * had to.
  *
- * <p>That sessions keep {@code synchronous_commit} at the server's own level or higher is taken for
- * granted here; {@link Loss.Unwaited} tells of the others.
+ * <p>Assumes that sessions do not lower {@code synchronous_commit}; {@link Loss.Unwaited} covers
+ * those that do.
  *
- * @param needed W: how many must have flushed a commit before it is acknowledged; 0 when none
- * @param possible N: how many receivers may have been among those that a commit waited for
- * @param members the names that count, in lower case, the old primary's own left out
- * @param unknown those of them that no standby is known to report under
- * @param anyReceiver every receiver counts, so that nobody knows how many did
+ * @param needed W: how many must flush a commit before it is acknowledged; 0 if none
+ * @param possible N: how many receivers could have confirmed a commit
+ * @param members the listed names in lower case, without the former primary's own
+ * @param unknown the members that match no known standby
+ * @param anyReceiver whether every receiver counts, which makes N unknown
  */
 record SynchronousStandbys(
     int needed,
@@ -34,8 +35,8 @@ record SynchronousStandbys(
     CommitWait waited) {
 
   /**
-   * The levels of {@code synchronous_commit} at which a commit waits for no standby, whoever is
-   * named (PostgreSQL manual, 19.5.1).
+   * The levels of {@code synchronous_commit} that never wait for a standby (PostgreSQL manual,
+   * 19.5.1).
    */
   private static final Set<String> LOCAL = Set.of("local", "off");
 
@@ -61,8 +62,8 @@ record SynchronousStandbys(
   }
 
   /**
-   * Several may report under one name, and each counts (PostgreSQL manual, 19.6.2): those that
-   * stream as more than the nodes of that name are strangers.
+   * Several receivers can share a name, and each counts (PostgreSQL manual, 19.6.2), including
+   * those outside the inventory.
    */
   private static int bearers(String name, List<String> receivers, List<String> standbys) {
     long seen = receivers.stream().filter(name::equals).count();
@@ -71,8 +72,8 @@ record SynchronousStandbys(
   }
 
   /**
-   * All servers of a cluster share the setting, so that it names the primary too, who does not
-   * stream from itself. One that was never a standby may not tell its name.
+   * All servers usually share the setting, so it also lists the primary. Its name must be guessed
+   * if it was never a standby.
    */
   private static Stream<String> namesOfThePrimary(Electorate electorate) {
     CommitWait waited = electorate.waited();
@@ -91,7 +92,7 @@ record SynchronousStandbys(
     return anyReceiver || members.contains(fold(waited.nameOf(node)));
   }
 
-  /** How many of these confirm the commits of that primary, which never waits for itself. */
+  /** Counts the followers that can confirm the given primary's commits. */
   long among(NodeId primary, Collection<Node> followers) {
     return followers.stream().filter(node -> !node.id().equals(primary) && counts(node)).count();
   }

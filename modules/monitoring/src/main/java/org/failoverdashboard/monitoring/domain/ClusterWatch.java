@@ -34,19 +34,18 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is known of one cluster, and the view made of it.
+ * Holds the observations of one cluster, and publishes its diagnosis and view when they change.
  *
- * <p>Invariant: views are announced in the order in which they were made, since both happen under
- * this object's lock; whoever listens returns at once.
+ * <p>Invariant: views are published in the order of their creation, because both happen under one
+ * lock. Listeners must not block.
  *
- * <p>Invariant: whoever asks what is known waits for nobody. The lock may be held for long: a
- * virtual thread that meets another lock while it holds this one gives its core away, and on a full
- * machine gets it back only after all others had theirs.
+ * <p>Invariant: readers never take the lock. It can be held for a long time on a busy machine,
+ * where a virtual thread that blocks while holding it is rescheduled last.
  */
 public final class ClusterWatch {
   private record Known(ClusterObservations seen, ClusterView view) {}
 
-  /** An answer older than that is looked at again: it may get stale, and lag grows. */
+  /** Older observations are re-evaluated, because they may become stale and lag grows. */
   private static final Duration FRESH = Duration.ofMillis(1_500);
 
   private final Announcer announcer;
@@ -60,14 +59,14 @@ public final class ClusterWatch {
 
   private volatile boolean closed;
 
-  /** A watch that asks for no sign of life itself. */
+  /** Creates an instance that requests no keepalives. */
   public ClusterWatch(Cluster cluster, Announcer announcer, Time time) {
     this(cluster, announcer, _ -> {}, time);
   }
 
   /**
-   * @param signOfLife asks a silent primary for one, as {@link ReceiverTimeouts} does; returns at
-   *     once
+   * @param signOfLife requests a keepalive from an unresponsive primary, as {@link
+   *     ReceiverTimeouts} does; must not block
    */
   public ClusterWatch(
       Cluster cluster, Announcer announcer, Consumer<ClusterObservations> signOfLife, Time time) {
@@ -82,10 +81,10 @@ public final class ClusterWatch {
   }
 
   /**
-   * Where the results of a node's probes go.
+   * Returns the sink for a node's probe results.
    *
-   * @param observer the name under which they are recorded
-   * @param answered is given each answer once it is announced
+   * @param observer the instance name to record
+   * @param answered receives each successful result after it is published
    */
   public NodeMonitor.Sink sink(NodeId node, String observer, Consumer<ServerState> answered) {
     return (result, atNanos) -> {
@@ -99,7 +98,7 @@ public final class ClusterWatch {
     };
   }
 
-  /** The cluster left the inventory: a probe that is under way still is not announced. */
+  /** Discards the results of probes still in progress, after the cluster is deleted. */
   public void close() {
     closed = true;
   }
@@ -117,36 +116,36 @@ public final class ClusterWatch {
     });
   }
 
-  /** A small write was tried. */
+  /** Records the result of a test write. */
   public void checked(NodeId node, @Nullable WriteCheck check) {
     change(seen -> seen.checked(node, check));
   }
 
-  /** Somebody who acted on a standby saw it stream from there. */
+  /** Records that a standby was seen streaming from the given address. */
   public void streams(NodeId standby, HostPort from) {
     change(seen -> seen.streams(standby, from, time.nanoTime()));
   }
 
-  /** The records say who was a primary before; they are read far more often than that changes. */
+  /** Sets the recorded former primaries. Called often, but they rarely change. */
   public void replaced(Set<NodeId> nodes) {
     if (!nodes.equals(known.seen().replaced())) {
       change(seen -> seen.replacing(nodes));
     }
   }
 
-  /** Whether others decide who the primary is. */
+  /** Sets whether the cluster is managed externally. */
   public void leaveAlone(boolean alone) {
     if (alone != known.seen().ledElsewhere()) {
       change(seen -> seen.ledByOthers(alone));
     }
   }
 
-  /** The history of a node's timeline was read. */
+  /** Records a node's timeline history. */
   public void told(NodeId node, TimelineHistory history) {
     change(seen -> seen.told(node, history));
   }
 
-  /** The inventory changed, or another node became the primary. */
+  /** Applies a change of the inventory or of the published primary. */
   public void changed(Cluster cluster) {
     if (cluster.equals(known.seen().cluster())) {
       return;
@@ -160,8 +159,8 @@ public final class ClusterWatch {
   }
 
   /**
-   * Looks at the same observations again, where some of what they mean depends on their age. Where
-   * somebody else is at it, that one looks.
+   * Re-evaluates observations whose meaning depends on their age. Skipped if another thread is
+   * already updating them.
    */
   public void reconsider() {
     if (ages(known.seen(), time.nanoTime()) && changing.tryLock()) {
@@ -174,10 +173,10 @@ public final class ClusterWatch {
   }
 
   /**
-   * Whether the same observations may mean something else a moment later, by their age alone. A
-   * thousand clusters that are well need not be looked at again between two probes.
+   * Whether the passage of time alone can change the diagnosis. This spares healthy clusters a
+   * re-evaluation between probes.
    *
-   * @return false only when every node has answered lately, and writes are known of no trouble
+   * @return false only if every node responded recently and no write problem is known
    */
   static boolean ages(ClusterObservations seen, long nowNanos) {
     return seen.nodes().stream()
@@ -193,7 +192,7 @@ public final class ClusterWatch {
                 || check.result() instanceof WriteCheck.Fenced);
   }
 
-  /** While the primary answers, nobody waits for time to pass who is not told of a change. */
+  /** While the primary responds, listeners need an event only if the view changes. */
   private void lookAgain(ClusterObservations seen, ClusterView before) {
     boolean answers = seen.primary().flatMap(NodeObservations::current).isPresent();
     Diagnosis diagnosis = Diagnoser.diagnose(seen, time.nanoTime());
@@ -232,7 +231,7 @@ public final class ClusterWatch {
     ClusterView before = known.view();
     ClusterView view = view(seen, diagnosis, before);
     known = new Known(seen, view);
-    // In this order: whoever read the clock and then the view before has the earlier moment.
+    // Timestamp after publishing, so that a reader of the previous view has an earlier time.
     var changed = new ClusterViewChanged(view, time.now(), time.nanoTime());
     announcer.observed(new ClusterObserved(seen, diagnosis));
     signOfLife.accept(seen);
@@ -270,8 +269,8 @@ public final class ClusterWatch {
   }
 
   /**
-   * Whom clients are led to but to the published primary. Of a cluster that was added paused none
-   * is published before somebody resumes it: they find the only one that takes writes.
+   * Returns the node that clients are routed to instead of the published primary. A cluster that
+   * was added paused has no published primary, so clients go to its only writable node.
    */
   private static @Nullable NodeId leads(ClusterObservations seen) {
     List<NodeObservations> writers = Succession.strays(seen);
@@ -281,20 +280,19 @@ public final class ClusterWatch {
         : seen.successor();
   }
 
-  /** Who is told what monitoring sees; returns at once. */
+  /** Receives monitoring results. Implementations must not block. */
   public interface Announcer {
-    /** After every observation. */
+    /** Called after every observation. */
     void observed(ClusterObserved observed);
 
-    /** When the view differs from the one before. */
+    /** Called when the view changes. */
     void changed(ClusterView before, ClusterViewChanged after);
   }
 
   /**
-   * Announces by events, on this thread; in the container they are CDI's.
+   * Publishes monitoring results as events on the calling thread; CDI events in the container.
    *
-   * <p>Invariant: a listener that fails never ends the watching: its error is logged and goes no
-   * further.
+   * <p>Invariant: a listener's exception is logged and never stops monitoring.
    */
   public record Events(
       Consumer<ClusterObserved> onObserved,

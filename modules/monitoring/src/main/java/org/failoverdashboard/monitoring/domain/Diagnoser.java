@@ -17,29 +17,30 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what the observations of a cluster mean; a pure function.
+ * Derives a cluster's diagnosis from its observations, as a pure function.
  *
- * <p>Invariant: {@link Kind#PRIMARY_DEAD} is never said while a standby that answers still streams
- * from the primary, nor when no standby has answered since the primary stopped: then it may be this
- * observer that is cut off. Of a primary that is merely silent it is not said either before every
- * standby has heard nothing for the silence limit.
+ * <p>Invariant: the result is never {@link Kind#PRIMARY_DEAD} while a responding standby still
+ * streams from the primary, or if no standby has responded since the failure, because this instance
+ * may be isolated. An unresponsive primary is dead only after no standby has heard from it for the
+ * silence limit.
  */
 public final class Diagnoser {
   /**
-   * A server that has just answered with an error is there. Where it starts, recovers from a crash
-   * or has no slot left, and its host is busy, the next such answer may take seconds.
+   * A server that has just returned an error is running. On a busy host, its next response can take
+   * seconds during startup, crash recovery or connection exhaustion.
    */
   private static final Duration AFTER_AN_ERROR = Duration.ofSeconds(5);
 
   private Diagnoser() {}
 
-  /** The old primary lacks its rows, so that it keeps the place while it is silent. */
+  /** An unresponsive successor keeps its role, because the former primary lacks its commits. */
   private static final String SILENT_SUCCESSOR =
-      " and does not answer, so that clients are led to nobody: start it, or resume the cluster if it"
-          + " is paused, and have an order to adopt name %s";
+      " but is not responding, so clients are not routed to any node; start it, or"
+          + " discard its newer commits by adopting %s as the primary (resume a paused"
+          + " cluster first)";
 
   /**
-   * @param nowNanos the monotonic clock of the observer whose observations these are
+   * @param nowNanos the monotonic clock of the instance that made the observations
    */
   public static Diagnosis diagnose(ClusterObservations seen, long nowNanos) {
     NodeObservations primary = seen.primary().orElse(null);
@@ -59,18 +60,18 @@ public final class Diagnoser {
     String beside =
         successor == null
             ? Succession.whyNobody(seen)
-            : "; %s has taken the place of %s".formatted(successor.node().name(), name)
+            : "; %s has replaced %s as the primary".formatted(successor.node().name(), name)
                 + (strays.isEmpty() ? SILENT_SUCCESSOR.formatted(name) : "");
     return new Diagnosis(diagnosis.kind(), diagnosis.primary(), diagnosis.evidence() + beside);
   }
 
-  /** A standby that became a server of its own may be the one that commits wait for. */
+  /** Also reports a stall, because the promoted standby may be the one that commits wait for. */
   private static String besideEachOther(
       ClusterObservations seen,
       NodeObservations primary,
       List<NodeObservations> strays,
       long nowNanos) {
-    return "take writes: %s, %s%s"
+    return "multiple nodes accept writes: %s, %s%s"
         .formatted(
             primary.node().name(),
             names(strays),
@@ -80,7 +81,8 @@ public final class Diagnoser {
   private static Diagnosis published(
       ClusterObservations seen, NodeObservations primary, long nowNanos) {
     if (primary.stale(seen.staleAfter(), nowNanos)) {
-      return of(Kind.UNKNOWN, primary, "what is known of " + primary.node().name() + " is too old");
+      return of(
+          Kind.UNKNOWN, primary, "the last probe of " + primary.node().name() + " is too old");
     }
     return primary
         .current()
@@ -91,29 +93,32 @@ public final class Diagnoser {
   private static Diagnosis withoutPublishedPrimary(ClusterObservations seen) {
     List<NodeObservations> writable = Succession.strays(seen);
     if (writable.size() > 1) {
-      return of(Kind.TWO_PRIMARIES, null, "take writes: " + names(writable));
+      return of(Kind.TWO_PRIMARIES, null, "multiple nodes accept writes: " + names(writable));
     }
     if (writable.size() == 1) {
       NodeObservations only = writable.getFirst();
-      return of(Kind.NO_PRIMARY, only, only.node().name() + " takes writes and is not published");
+      return of(
+          Kind.NO_PRIMARY,
+          only,
+          only.node().name() + " accepts writes but is not yet published as the primary");
     }
     NodeObservations follower = followerOfOthers(seen).orElse(null);
     if (follower != null) {
       return of(
           Kind.FOLLOWING,
           null,
-          "follows a server outside this cluster: %s streams from %s"
+          "replicating from a server outside this cluster: %s streams from %s"
               .formatted(follower.node().name(), address(follower)));
     }
     boolean anyAnswer = seen.nodes().stream().anyMatch(node -> node.current().isPresent());
     return anyAnswer
-        ? of(Kind.NO_PRIMARY, null, "no node takes writes")
-        : of(Kind.UNKNOWN, null, "no node has answered yet");
+        ? of(Kind.NO_PRIMARY, null, "no node accepts writes")
+        : of(Kind.UNKNOWN, null, "no node has responded yet");
   }
 
   /**
-   * Which standby streams from none of the nodes, where nothing but standbys is known, as of a
-   * Patroni standby cluster.
+   * Finds the node with an external upstream if all nodes are standbys, as in a Patroni standby
+   * cluster.
    */
   private static Optional<NodeObservations> followerOfOthers(ClusterObservations seen) {
     boolean standbys =
@@ -144,10 +149,10 @@ public final class Diagnoser {
       ClusterObservations seen, NodeObservations primary, ServerState state, long nowNanos) {
     String name = primary.node().name();
     if (state.inRecovery()) {
-      return of(Kind.NO_PRIMARY, primary, name + " is published as primary and is in recovery");
+      return of(Kind.NO_PRIMARY, primary, name + " is the published primary but is in recovery");
     }
     if (state.readOnly()) {
-      return of(Kind.NO_PRIMARY, primary, name + " is published as primary and is read-only");
+      return of(Kind.NO_PRIMARY, primary, name + " is the published primary but is read-only");
     }
     Stalls.Stall stall = Stalls.of(seen, primary, nowNanos).orElse(null);
     if (stall != null) {
@@ -163,14 +168,15 @@ public final class Diagnoser {
     if (!missing.isEmpty()) {
       return of(Kind.DEGRADED, primary, "not streaming: " + names(missing));
     }
-    String standbys = seen.others().isEmpty() ? ", and has no standby" : ", every standby streams";
-    return of(Kind.HEALTHY, primary, name + " takes writes" + standbys);
+    String standbys =
+        seen.others().isEmpty() ? " and has no standby" : ", and all standbys are streaming";
+    return of(Kind.HEALTHY, primary, name + " accepts writes" + standbys);
   }
 
   private static String atLarge(String primary, List<NodeObservations> atLarge) {
     return atLarge.stream()
         .map(node ->
-            "%s was the primary before, is up again and %s: it may take writes beside %s; stop it on its host, or let the program in, so that it can fence it"
+            "former primary %s is running again but %s; it may be accepting writes alongside %s (split brain); stop PostgreSQL on its host, or let Failover Dashboard connect and fence it"
                 .formatted(
                     node.node().name(),
                     node.failure().map(failed -> failed.kind().words()).orElse(""),
@@ -182,9 +188,9 @@ public final class Diagnoser {
       ClusterObservations seen, NodeObservations primary, long nowNanos) {
     ProbeResult.Failed failure = primary.failure().orElse(null);
     if (failure == null || primary.unusableSinceNanos() == null) {
-      return of(Kind.UNKNOWN, primary, primary.node().name() + " has not been observed yet");
+      return of(Kind.UNKNOWN, primary, primary.node().name() + " has not been probed yet");
     }
-    String what = primary.node().name() + ": " + failure.kind().words();
+    String what = primary.node().name() + " " + failure.kind().words();
     return switch (failure.kind().meaning()) {
       case ALIVE -> of(Kind.PRIMARY_REJECTING, primary, what);
       case UNKNOWN -> of(Kind.PRIMARY_SUSPECTED, primary, what);
@@ -194,33 +200,36 @@ public final class Diagnoser {
   }
 
   /**
-   * The end of a primary reaches its standbys a moment later than us: one that still streams is
-   * asked again until the silence limit.
+   * Standbys may notice a failure slightly later than this instance, so one that is still streaming
+   * is probed again until the silence limit.
    */
   private static Diagnosis refused(
       ClusterObservations seen, NodeObservations primary, String what, long nowNanos) {
     Diagnosis said = testified(seen, primary, what, List.of());
     long limit = seen.cluster().policy().silenceLimit().toNanos();
     if (said.kind() == Kind.PRIMARY_DEAD && closesAfterAnswering(primary, nowNanos - limit)) {
-      return of(Kind.PRIMARY_SUSPECTED, primary, what + "; it has just answered, asking again");
+      return of(
+          Kind.PRIMARY_SUSPECTED, primary, what + "; it responded a moment ago, checking again");
     }
     if (nowNanos - primary.unusableSince().orElse(nowNanos) >= limit) {
       return said;
     }
     if (said.kind() == Kind.PRIMARY_UNREACHABLE) {
-      return of(Kind.PRIMARY_SUSPECTED, primary, said.evidence() + ", asking again");
+      return of(Kind.PRIMARY_SUSPECTED, primary, said.evidence() + "; checking again");
     }
     List<NodeObservations> connecting =
         Witnesses.answering(seen).stream().filter(Witnesses::connects).toList();
     return connecting.isEmpty()
         ? said
-        : of(Kind.PRIMARY_SUSPECTED, primary, what + "; connecting to it: " + names(connecting));
+        : of(
+            Kind.PRIMARY_SUSPECTED,
+            primary,
+            what + "; standbys trying to reconnect: " + names(connecting));
   }
 
   /**
-   * A server that recovers from a crash ends the sessions it refuses without a word when it ends
-   * all of its processes: that a connection was closed proves little so shortly after an answer.
-   * That nothing listens any more does.
+   * A server that restarts after a crash closes new connections without an error message. Shortly
+   * after a response, a closed connection is therefore weak evidence, unlike a closed port.
    */
   private static boolean closesAfterAnswering(NodeObservations primary, long lately) {
     return primary.rejectedSince(lately)
@@ -232,23 +241,27 @@ public final class Diagnoser {
     Duration silence = Duration.ofNanos(nowNanos - primary.unusableSince().orElse(nowNanos));
     Duration limit = seen.cluster().policy().silenceLimit();
     if (silence.compareTo(limit) < 0) {
-      String waited = " for " + Amounts.time(silence) + " of " + Amounts.time(limit);
+      String waited =
+          " (for " + Amounts.time(silence) + "; the timeout is " + Amounts.time(limit) + ")";
       return of(Kind.PRIMARY_SUSPECTED, primary, what + waited);
     }
     if (primary.rejectedSince(nowNanos - AFTER_AN_ERROR.toNanos())) {
-      return of(Kind.PRIMARY_SUSPECTED, primary, what + "; it has just answered with an error");
+      return of(
+          Kind.PRIMARY_SUSPECTED,
+          primary,
+          what + "; it returned an error a moment ago, so it may still be running");
     }
     List<NodeObservations> heardLately =
         Witnesses.answering(seen).stream()
             .filter(node -> node.heardSince(nowNanos - limit.toNanos()))
             .toList();
-    return testified(seen, primary, what + " for " + Amounts.time(silence), heardLately);
+    return testified(seen, primary, what + " (for " + Amounts.time(silence) + ")", heardLately);
   }
 
   /**
-   * Asks the witnesses: what the standbys say that answered after the primary stopped.
+   * Evaluates the witnesses: the standbys that responded after the primary failed.
    *
-   * @param heardLately those whose own silence is still too short to prove anything
+   * @param heardLately those that heard from the primary too recently to confirm a failure
    */
   private static Diagnosis testified(
       ClusterObservations seen,
@@ -260,21 +273,32 @@ public final class Diagnoser {
       return of(
           Kind.PRIMARY_SUSPECTED,
           primary,
-          what + "; no standby answers that streamed from it, to bear witness");
+          what
+              + "; the failure cannot be confirmed, because no reachable standby was"
+              + " streaming from it");
     }
     long since = primary.unusableSince().orElseThrow();
     List<NodeObservations> unasked =
         witnesses.stream().filter(node -> !node.answeredSince(since)).toList();
     if (!unasked.isEmpty()) {
-      return of(Kind.PRIMARY_SUSPECTED, primary, what + "; asking " + names(unasked));
+      return of(
+          Kind.PRIMARY_SUSPECTED,
+          primary,
+          what + "; waiting for confirmation from " + names(unasked));
     }
     List<NodeObservations> hearing = witnesses.stream().filter(Witnesses::streams).toList();
     if (!hearing.isEmpty()) {
-      return of(Kind.PRIMARY_UNREACHABLE, primary, what + "; still heard by " + names(hearing));
+      return of(
+          Kind.PRIMARY_UNREACHABLE,
+          primary,
+          what + "; it is still replicating to " + names(hearing));
     }
     return heardLately.isEmpty()
-        ? of(Kind.PRIMARY_DEAD, primary, what + "; no longer heard by " + names(witnesses))
-        : of(Kind.PRIMARY_SUSPECTED, primary, what + "; just now heard by " + names(heardLately));
+        ? of(Kind.PRIMARY_DEAD, primary, what + "; the failure is confirmed by " + names(witnesses))
+        : of(
+            Kind.PRIMARY_SUSPECTED,
+            primary,
+            what + "; a moment ago it was still replicating to " + names(heardLately));
   }
 
   private static String names(List<NodeObservations> nodes) {

@@ -2,7 +2,7 @@ package org.failoverdashboard.monitoring.domain;
 
 import org.failoverdashboard.monitoring.api.observations.FailureKind;
 
-/** A node could not be used, or refused what was asked of it. */
+/** Signals that a node was unreachable or rejected a statement. */
 public final class NodeException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -10,7 +10,7 @@ public final class NodeException extends Exception {
   private final String detail;
 
   /**
-   * @param detail for people; holds no secret
+   * @param detail the message for users; must contain no secrets
    */
   public NodeException(FailureKind kind, String detail) {
     super(detail, null, false, false);

@@ -8,33 +8,33 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Watches one node for as long as it runs: a probe, then a blocked read until the next one, so that
- * the end of the connection is noticed in the moment in which the kernel closes it.
+ * Probes one node in a loop. Between probes it blocks on a socket read, so that it detects a closed
+ * connection immediately.
  *
- * <p>A connection that ends is no proof (a session may be terminated): a fresh connect follows at
- * once, and what comes of that is the observation that counts.
+ * <p>A lost connection does not prove a failure, because a single session can be terminated. The
+ * monitor reconnects at once, and that result counts.
  */
 public final class NodeMonitor {
-  /** The way to the node. */
+  /** Opens sessions to the node. */
   @FunctionalInterface
   public interface Server {
-    /** Connects and signs in. */
+    /** Connects and authenticates. */
     Session open() throws NodeException, InterruptedException;
   }
 
-  /** A connection that is signed in. */
+  /** An authenticated connection. */
   public interface Session extends AutoCloseable {
-    /** What the server says of itself, if it does so in time. */
+    /** Reads the server's state within the timeout. */
     ServerState look(Duration patience) throws NodeException, InterruptedException;
 
-    /** Returns after that time, and fails in the moment in which the connection ends. */
+    /** Waits for the given time, and throws as soon as the connection is lost. */
     void awaitEnd(Duration patience) throws NodeException, InterruptedException;
 
     @Override
     void close();
   }
 
-  /** Where observations go. */
+  /** Receives probe results. */
   @FunctionalInterface
   public interface Sink {
     void observed(ProbeResult result, long atNanos);
@@ -44,17 +44,15 @@ public final class NodeMonitor {
   private static final Duration FIRST_RETRY = Duration.ofMillis(10);
 
   /**
-   * The longest pause while a server starts. An old primary takes writes, and feeds standbys, from
-   * the moment it is up until it was seen and fenced.
+   * The longest retry delay while a server is starting. A former primary accepts writes and sends
+   * WAL from the moment that it is up until it is detected and fenced.
    */
   private static final Duration RETRY_AT_START = Duration.ofMillis(50);
 
-  /** For so many connects: each is a line in the server's log, and a recovery may take an hour. */
+  /** Limits the fast retries: each adds a line to the server log, and recovery can take an hour. */
   private static final int RETRIES_AT_START = 100;
 
-  /**
-   * At least so many round trips it takes to connect and sign in: how far the node is, at first.
-   */
+  /** The minimum round trips of a login, used for the first estimate of network latency. */
   private static final int ROUND_TRIPS_TO_SIGN_IN = 4;
 
   private final Server server;
@@ -72,7 +70,7 @@ public final class NodeMonitor {
     this.time = time;
   }
 
-  /** Watches until it is interrupted. */
+  /** Monitors the node until the thread is interrupted. */
   public void run() throws InterruptedException {
     while (true) {
       watchOneConnection();
@@ -102,8 +100,8 @@ public final class NodeMonitor {
   }
 
   /**
-   * A server that recovers from a crash ends without a word even the session that began a moment
-   * before; one that begins after that is answered. So only the second close says something.
+   * Retries once after a reset. A server that restarts after a crash closes a session that has just
+   * started, but responds to the next one.
    */
   private Session open() throws NodeException, InterruptedException {
     try {
@@ -124,16 +122,16 @@ public final class NodeMonitor {
     sink.observed(new ProbeResult.Answered(state), sent);
   }
 
-  /**
-   * Half the silence limit, so that silence is suspected before it is proof; more when far away.
-   */
+  /** Half the silence limit, so that suspicion precedes confirmation; longer for distant nodes. */
   private Duration patience() {
     long halfNanos = policy.silenceLimit().toNanos() / 2;
     long farNanos = 3 * lastRoundTrip.toNanos();
     return Duration.ofNanos(Math.max(halfNanos, farNanos));
   }
 
-  /** A connection that had worked ends by silence, or in a way that a fresh connect explains. */
+  /**
+   * Classifies the failure of an established connection. Most causes need a reconnect to identify.
+   */
   private static ProbeResult.Failed ended(NodeException failure) {
     FailureKind kind =
         switch (failure.kind()) {

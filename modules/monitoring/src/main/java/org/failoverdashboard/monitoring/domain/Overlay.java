@@ -11,8 +11,8 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays simulations over a view. Where they happen for real they are only marked, since their
- * effects are observed; elsewhere the node is shown as it would look.
+ * Applies simulated faults to a cluster view. Faults that are really injected are only labeled,
+ * because monitoring observes their effects. Other faults change how the node is displayed.
  *
  * <p>Invariant: the diagnosis, the primary and the term stay as observed.
  */
@@ -42,7 +42,9 @@ public final class Overlay {
             .toList());
   }
 
-  /** A link shows at the end that receives; between two standbys at the one that is named. */
+  /**
+   * A link fault is shown on the receiving node, or between two standbys on the first one named.
+   */
   private static boolean isShown(ClusterView view, NodeView node, Simulation.Place place) {
     boolean named = node.name().equals(place.node());
     if (place.peer() == null) {
@@ -85,7 +87,7 @@ public final class Overlay {
     return with(node, NodeState.LAGGING, detail, behind, simulation);
   }
 
-  /** Without its link a standby answers and receives nothing. */
+  /** A standby whose link is down still responds, but receives no WAL. */
   private static NodeView gone(
       NodeView node,
       Simulation.Place place,

@@ -8,14 +8,12 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
- * When the primary stood where, as this observer saw it: the source of lag in time. An idle primary
- * shows no false lag, since a standby that has replayed its last position lags by nothing; a
- * standby whose receiver is gone is not hidden, since the primary's positions go on.
+ * Records the primary's WAL positions over time, to compute replication lag in seconds. An idle
+ * primary causes no false lag, and the lag of a disconnected standby keeps growing.
  *
- * <p>Invariant: positions and times both grow from first to last. Bounded: of the older ones as few
- * are kept as leave no more than two minutes between two, so that a lag of hours is given as two
- * minutes less at most; the oldest are forgotten, and a lag of days beyond them is given as their
- * age.
+ * <p>Invariant: positions and times both increase. Memory is bounded: older samples are thinned to
+ * one per two minutes, which understates a long lag by at most that much. A lag of days is capped
+ * at the age of the oldest sample.
  */
 public final class PrimaryPositions {
   private static final int LIMIT = 2_048;
@@ -26,7 +24,7 @@ public final class PrimaryPositions {
   private final Deque<Mark> older = new ArrayDeque<>();
   private final Deque<Mark> recent = new ArrayDeque<>();
 
-  /** The primary stood at this position at that moment. Ignored unless it moved. */
+  /** Records the primary's position, unless it has not advanced. */
   public void record(Lsn position, long atNanos) {
     Mark last = recent.peekLast();
     if (last != null && position.compareTo(last.position()) <= 0) {
@@ -50,7 +48,7 @@ public final class PrimaryPositions {
     older.addLast(mark);
   }
 
-  /** Forgets everything: another server is the primary now. */
+  /** Discards all samples, after the primary has changed. */
   public void clear() {
     older.clear();
     recent.clear();
@@ -70,7 +68,7 @@ public final class PrimaryPositions {
     if (recent.isEmpty()) {
       return Optional.empty();
     }
-    // From the newest on: this is asked after every probe, and a standby is seldom far behind.
+    // Search newest first: this runs after every probe, and standbys are rarely far behind.
     long sinceNanos = nowNanos;
     for (Deque<Mark> marks : List.of(recent, older)) {
       for (Mark mark : marks.reversed()) {

@@ -17,55 +17,53 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shortens {@code wal_receiver_timeout} on the standbys of a primary that this observer cannot use,
- * so that they ask it for a sign of life: a standby whose primary fell silent says that it streams
- * for as long as that timeout, one minute by default, exactly as if the primary were idle.
+ * Makes standbys check an unreachable primary by temporarily lowering their {@code
+ * wal_receiver_timeout}. Otherwise a standby reports that it is streaming for up to a minute after
+ * its primary stops responding.
  *
- * <p>After half of the timeout the receiver asks the primary for an answer (PostgreSQL manual,
- * 19.6.3): a living primary gives it, and nothing else happens; without an answer the receiver
- * ends, and the standby says that it no longer streams. Either way the observations then tell, and
- * the diagnosis follows from them alone.
+ * <p>After half the timeout, the WAL receiver requests a keepalive (PostgreSQL manual, 19.6.3). A
+ * running primary replies; without a reply the receiver exits. The diagnosis then follows from the
+ * normal observations.
  *
- * <p>{@code postgresql.auto.conf} is put back as soon as the receiver has read it; the receiver
- * itself keeps the short timeout until the next reload, which is when the primary was heard.
+ * <p>{@code postgresql.auto.conf} is restored as soon as the receiver has read it. The receiver
+ * keeps the short timeout until the next reload, which follows a response from the primary.
  *
- * <p>Invariant: the timeout is longer than thrice the usual way to the primary and back, of which
- * half is left for its answer, or as long as any link on earth needs, so that a distant primary is
- * not taken for a silent one.
+ * <p>Invariant: the timeout allows for three typical round trips, or for any intercontinental link,
+ * so that a distant primary is not mistaken for a failed one.
  */
 public final class ReceiverTimeouts {
-  /** The standbys' servers. */
+  /** The operations needed on standby servers. */
   public interface Standbys {
     /** The timeout in its {@code postgresql.auto.conf}; null when none is set there. */
     @Nullable String timeout(Node standby) throws NodeException, InterruptedException;
 
-    /** Writes it there, or removes it; nothing of the server reads it yet. */
+    /** Sets the timeout, or removes it if null, without reloading the configuration. */
     void timeout(Node standby, @Nullable String setting) throws NodeException, InterruptedException;
 
-    /** Has every process of the server read its configuration. */
+    /** Reloads the server's configuration. */
     void reload(Node standby) throws NodeException, InterruptedException;
 
-    /** Looks at it, and records what was seen; empty when it does not answer. */
+    /** Probes the standby and records the result; empty if it does not respond. */
     Optional<ServerState> look(ClusterId cluster, Node standby) throws InterruptedException;
 
-    /** Does that beside everything else; a failure is told and goes no further. */
+    /** Runs the task in the background and logs a failure. */
     void start(String name, Task task);
   }
 
-  /** What is done on a standby. */
+  /** A background task on a standby. */
   @FunctionalInterface
   public interface Task {
     void run() throws NodeException, InterruptedException;
   }
 
   /**
-   * Since then a receiver counts anew when its timeout changes; before, from the last message
-   * (PostgreSQL's walreceiver.c, {@code WalReceiverMain}): the time since then is added, or it
-   * would give up without asking.
+   * From this version, a receiver restarts its timer when the timeout changes. Earlier versions
+   * count from the last message (PostgreSQL's walreceiver.c, {@code WalReceiverMain}), so its age
+   * is added, or they would exit without requesting a keepalive.
    */
   private static final int COUNTS_ANEW = 160_000;
 
-  /** Before, it looks at the clock every 100 ms, once to ask and once to give up. */
+  /** Earlier versions check the clock every 100 ms: once to request a keepalive, once to exit. */
   private static final Duration LOOKS_AT_CLOCK = Duration.ofMillis(200);
 
   private static final Duration ASK_AGAIN_AFTER = Duration.ofSeconds(10);
@@ -73,8 +71,8 @@ public final class ReceiverTimeouts {
   private static final Duration WHEN_DUE = Duration.ofMillis(3);
 
   /**
-   * Nobody else counts it in microseconds, which PostgreSQL takes (manual, 19.1.1), or sets so few
-   * milliseconds, as earlier versions did: a rest of an observer that ended in between.
+   * Matches a value left by an instance that stopped midway. Administrators are unlikely to use
+   * microseconds (manual, 19.1.1), or the few milliseconds that earlier releases set.
    */
   private static final Pattern OURS = Pattern.compile("\\d+us|\\d{1,3}ms|1000ms");
 
@@ -83,10 +81,10 @@ public final class ReceiverTimeouts {
   private final RoundTrips roundTrips = new RoundTrips();
   private final Map<NodeId, Long> askedAtNanos = new ConcurrentHashMap<>();
 
-  /** Clusters on whose servers others act. */
+  /** The externally managed clusters. */
   private final Set<ClusterId> leftAlone = ConcurrentHashMap.newKeySet();
 
-  /** What people set on a standby, where they did. */
+  /** The administrator's own setting on each standby that has one. */
   private final Map<NodeId, String> own = new ConcurrentHashMap<>();
 
   public ReceiverTimeouts(Standbys standbys, Time time) {
@@ -94,7 +92,7 @@ public final class ReceiverTimeouts {
     this.time = time;
   }
 
-  /** Nothing is begun on the standbys of that cluster, or it may be again. */
+  /** Sets whether the cluster is managed externally, in which case no new check is started. */
   public void leaveAlone(ClusterId cluster, boolean alone) {
     if (alone) {
       leftAlone.add(cluster);
@@ -103,7 +101,7 @@ public final class ReceiverTimeouts {
     }
   }
 
-  /** Something was observed; returns at once. */
+  /** Starts or ends checks after an observation. Does not block. */
   public void observed(ClusterObservations seen) {
     if (seen.primary().flatMap(NodeObservations::current).isPresent()) {
       roundTrips.learn(seen);
@@ -139,7 +137,7 @@ public final class ReceiverTimeouts {
         .isPresent();
   }
 
-  /** When the reload gets there: it is three ways there and back later than this look. */
+  /** Estimates the last message's age at the reload, three round trips after this probe. */
   private Duration sinceLastMessage(ClusterId cluster, Node standby) throws InterruptedException {
     long begun = time.nanoTime();
     Duration age =
@@ -151,7 +149,7 @@ public final class ReceiverTimeouts {
     return age.plus(Duration.ofNanos(time.nanoTime() - begun).multipliedBy(3));
   }
 
-  /** The primary answers: what was shortened is undone, as soon as the standby answers as well. */
+  /** Restores the timeout on each responding standby, once the primary responds again. */
   private void calm(ClusterObservations seen) {
     if (askedAtNanos.isEmpty()) {
       return;
@@ -163,7 +161,7 @@ public final class ReceiverTimeouts {
     }
   }
 
-  /** The way to it may have been gone when its configuration was to be put back. */
+  /** Checks the file again, because the standby may have been unreachable at the first restore. */
   private void calm(Node standby) throws NodeException, InterruptedException {
     String written = standbys.timeout(standby);
     if (isOurs(written)) {
@@ -182,7 +180,7 @@ public final class ReceiverTimeouts {
   }
 
   /**
-   * @param counted what its receiver has counted already of any timeout
+   * @param counted how much of the timeout has already elapsed for the receiver
    */
   private void ask(ClusterId cluster, Node standby, Duration timeout, Duration counted)
       throws NodeException, InterruptedException {
@@ -200,12 +198,13 @@ public final class ReceiverTimeouts {
       standbys.timeout(standby, own.get(standby.id()));
     }
     if (heard) {
-      // A primary that pauses for a moment later on is not to lose all of its standbys at once.
+      // Apply the restored timeout, so that a later brief stall does not disconnect all
+      // standbys.
       standbys.reload(standby);
     }
   }
 
-  /** Another observer that asks puts back what it found, unless it ended before it could. */
+  /** Waits for another instance's check to restore the original value, unless it has stopped. */
   private @Nullable String awaitOthers(ClusterId cluster, Node standby, Duration timeout)
       throws NodeException, InterruptedException {
     long begun = time.nanoTime();
@@ -224,7 +223,7 @@ public final class ReceiverTimeouts {
     return written != null && OURS.matcher(written).matches();
   }
 
-  /** Looks often until the receiver has ended, or has heard something. */
+  /** Polls until the receiver exits or receives a message. */
   private boolean hears(ClusterId cluster, Node standby, Duration timeout)
       throws InterruptedException {
     long asked = time.nanoTime();
@@ -248,7 +247,7 @@ public final class ReceiverTimeouts {
     return false;
   }
 
-  /** A failover waits for the look that finds the receiver gone: that one comes when it is due. */
+  /** Times a probe for just after the timeout, because the failover is waiting for that result. */
   private static Duration untilNextLook(Duration untilDue) {
     if (untilDue.abs().compareTo(BETWEEN_LOOKS) >= 0) {
       return BETWEEN_LOOKS;

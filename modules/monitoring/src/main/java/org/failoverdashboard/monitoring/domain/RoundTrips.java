@@ -17,14 +17,12 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * How long the way between a primary and each of its standbys and back is, or longer: what nine of
- * ten {@code write_lag} of the last half minute do not exceed, nor any of the last three.
- * PostgreSQL tells it only while WAL flows, and of a standby that catches up it tells how far that
- * is behind instead.
+ * Estimates the network round trip between a primary and each standby from {@code write_lag}. The
+ * estimate is the larger of the 90th percentile over 30 s and the last three samples. PostgreSQL
+ * reports the value only while WAL flows, and it is inflated during catch-up.
  *
- * <p>Not the largest: after a promotion the first one or two tell of the turmoil, and a silence
- * would be borne for that much longer. But the last ones count: a link that has just become slow
- * must not be taken for a silent one.
+ * <p>The percentile ignores spikes after a promotion, which would delay failure detection. The last
+ * samples keep a link that has just become slow from being mistaken for a failed one.
  */
 public final class RoundTrips {
   private static final Duration REMEMBERED = Duration.ofSeconds(30);
@@ -32,10 +30,10 @@ public final class RoundTrips {
   private static final int USUALLY_PERCENT = 90;
   private static final int LAST = 3;
 
-  /** Long enough for any link on earth that is well; taken when it was not measured lately. */
+  /** The timeout without recent samples, sufficient for any healthy intercontinental link. */
   private static final Duration UNMEASURED = Duration.ofSeconds(1);
 
-  /** On a link that is worse nobody can tell a silence from a packet that is late. */
+  /** On a slower link, a failure cannot be distinguished from a late packet. */
   private static final Duration LONGEST = Duration.ofSeconds(5);
 
   private static final Duration SHORTEST = Duration.ofMillis(100);
@@ -50,7 +48,7 @@ public final class RoundTrips {
 
   private final Map<Way, List<Measured>> measured = new ConcurrentHashMap<>();
 
-  /** Learns what the primary said of its standbys, if it answers; each answer counts once. */
+  /** Records the samples from the primary's latest response, once per response. */
   public void learn(ClusterObservations seen) {
     Observation answer =
         seen.primary()
@@ -70,8 +68,8 @@ public final class RoundTrips {
   }
 
   /**
-   * The {@code wal_receiver_timeout} by which a standby asks its silent primary for an answer, and
-   * gives up without one: half the silence limit, and thrice the way there and back.
+   * Returns the {@code wal_receiver_timeout} for checking an unresponsive primary: half the silence
+   * limit plus three round trips.
    */
   public Duration patience(ClusterObservations seen, Node standby, long nowNanos) {
     Duration near = seen.cluster().policy().silenceLimit().dividedBy(2);
@@ -83,7 +81,7 @@ public final class RoundTrips {
     return Collections.max(List.of(SHORTEST, Collections.min(List.of(wanted, LONGEST))));
   }
 
-  /** Empty when it was not measured lately. */
+  /** Returns the estimate; empty without recent samples. */
   Optional<Duration> between(Node primary, Node standby, long nowNanos) {
     List<Duration> lately =
         measured.getOrDefault(new Way(primary.id(), standby.id()), List.of()).stream()

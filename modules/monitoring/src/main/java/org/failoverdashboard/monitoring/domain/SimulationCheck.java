@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what somebody wants simulated; all that is wrong is told at once. */
+/** Validates a request to simulate a fault, and reports all violations together. */
 public final class SimulationCheck {
   public static final long LONGEST_S = 3_600;
   public static final long MOST_LAG_MS = 60_000;
@@ -25,10 +25,10 @@ public final class SimulationCheck {
   private static final int LONGEST_REASON = 500;
 
   /**
-   * What is to be simulated.
+   * A validated simulation request.
    *
-   * @param lag zero unless it is one
-   * @param places never empty; none of them is known to be real
+   * @param lag zero unless the fault is lag
+   * @param places never empty; none is marked as real yet
    */
   public record Wanted(
       SimulatedFault fault,
@@ -50,7 +50,7 @@ public final class SimulationCheck {
   }
 
   /**
-   * @throws InvalidInputException with all that is wrong
+   * @throws InvalidInputException with all violations
    */
   public static Wanted read(SimulationForm form, Inventory inventory) {
     return new SimulationCheck(inventory).read(form);
@@ -94,8 +94,8 @@ public final class SimulationCheck {
       wrong.add(
           new Violation(
               "target",
-              "must be a node, a link or a region, by REST written as node:CLUSTER/NODE,"
-                  + " link:CLUSTER/NODE/NODE or region:CODE"));
+              "must be a node, a link or a region (in the REST API: node:CLUSTER/NODE,"
+                  + " link:CLUSTER/NODE/NODE or region:CODE)"));
     }
     return target;
   }
@@ -113,7 +113,8 @@ public final class SimulationCheck {
     String reason = text == null ? "" : text.strip();
     if (reason.isEmpty() || reason.length() > LONGEST_REASON) {
       wrong.add(
-          new Violation("reason", "is required: why, in up to " + LONGEST_REASON + " characters"));
+          new Violation(
+              "reason", "is required and can have up to " + LONGEST_REASON + " characters"));
     }
     if (Reasons.cannotBeStored(reason)) {
       wrong.add(Reasons.CONTROL_CHARACTERS);
@@ -138,11 +139,13 @@ public final class SimulationCheck {
   private boolean isNode(String cluster, String node) {
     Optional<Cluster> known = inventory.cluster(cluster);
     if (known.isEmpty()) {
-      wrong.add(new Violation("target", "names no cluster: there is no " + cluster));
+      wrong.add(new Violation("target", "refers to an unknown cluster: " + cluster));
       return false;
     }
     if (known.get().node(node).isEmpty()) {
-      wrong.add(new Violation("target", "names no node: " + cluster + " has no " + node));
+      wrong.add(
+          new Violation(
+              "target", "refers to an unknown node: " + cluster + " has no node " + node));
       return false;
     }
     return true;
@@ -158,7 +161,7 @@ public final class SimulationCheck {
 
   private List<Simulation.Place> inRegion(String code) {
     if (inventory.regions().stream().noneMatch(region -> region.code().equals(code))) {
-      wrong.add(new Violation("target", "names no region: there is no " + code));
+      wrong.add(new Violation("target", "refers to an unknown region: " + code));
       return List.of();
     }
     List<Simulation.Place> places = new ArrayList<>();
@@ -170,7 +173,7 @@ public final class SimulationCheck {
       }
     }
     if (places.isEmpty()) {
-      wrong.add(new Violation("target", "is empty: no node stands in " + code));
+      wrong.add(new Violation("target", "refers to a region without nodes: " + code));
     }
     return places;
   }

@@ -14,16 +14,16 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.text.Amounts;
 
 /**
- * Whether the writes of a primary that answers come through; pure functions.
+ * Detects stalled writes on a responding primary, as pure functions.
  *
- * <p>Commits that wait for standbys are told from writes that the primary itself does not get done:
- * a failover could only mend the second.
+ * <p>It distinguishes commits that wait for standbys from writes that the primary itself cannot
+ * complete. A failover can fix only the latter.
  */
 public final class Stalls {
   /** The wait of a commit for synchronous standbys (PostgreSQL manual, 27.2.3). */
   public static final String WAITS_FOR_STANDBYS = "IPC/SyncRep";
 
-  /** A single write that was slow says nothing of those that clients make a while later. */
+  /** An older test write says nothing about the current commit time. */
   private static final Duration LATELY = Duration.ofSeconds(30);
 
   /**
@@ -34,8 +34,8 @@ public final class Stalls {
   private Stalls() {}
 
   /**
-   * @param primary answers as a primary that takes writes
-   * @return empty while nothing is known to be stalled
+   * @param primary a responding primary that is not read-only
+   * @return empty unless a stall is known
    */
   public static Optional<Stall> of(
       ClusterObservations cluster, NodeObservations primary, long nowNanos) {
@@ -50,7 +50,7 @@ public final class Stalls {
         : of(cluster, primary, check, policy.writeStallLimit());
   }
 
-  /** As {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime} tells it. */
+  /** See {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime}. */
   public static Optional<Duration> commitTime(
       ClusterObservations cluster, NodeObservations primary, long nowNanos) {
     Policy policy = cluster.cluster().policy();
@@ -62,7 +62,7 @@ public final class Stalls {
     }
     return switch (check.result()) {
       case WriteCheck.Accepted(Duration took) -> {
-        // One statement, so that it goes there and back once, as a probe does.
+        // The write is one statement, so it takes one round trip, like a probe.
         Duration way = primary.current().map(ServerState::roundTrip).orElse(Duration.ZERO);
         yield Optional.of(took.compareTo(way) > 0 ? took.minus(way) : Duration.ZERO);
       }
@@ -89,15 +89,15 @@ public final class Stalls {
           Optional.of(lacksStandbys(cluster, primary));
       case WriteCheck.Stuck stuck ->
           stalled(
-              "%s answers, but a write has not ended for more than %s: it waits for %s"
+              "%s responds, but a test write has been stuck for more than %s, waiting for %s"
                   .formatted(name, Amounts.time(limit), stuck.doing()));
       case WriteCheck.Refused refused ->
           stalled(
-              "%s answers, but refuses writes: %s (%s)"
+              "%s responds but rejects writes: %s (%s)"
                   .formatted(name, refused.message(), refused.sqlState()));
       case WriteCheck.NoRoom full ->
           stalled(
-              "%s answers, but has no room for new data: %s; make room there first: without any it may not be possible to fence it, and a failover could lose what it still acknowledges"
+              "%s responds but is out of disk space: %s; free space first, because fencing can fail on a full disk and a failover could then lose acknowledged commits"
                   .formatted(name, full.message()));
     };
   }
@@ -113,7 +113,7 @@ public final class Stalls {
         state.confirming().stream().map(ServerState.Sender::name).sorted().toList();
     return new Stall(
         Kind.COMMITS_STALLED,
-        "commits on %s wait for %s, and are not confirmed; connected as such: %s%s"
+        "commits on %s are blocked waiting for %s; synchronous standbys connected: %s%s"
             .formatted(
                 primary.node().name(),
                 awaited(setting),
@@ -121,7 +121,7 @@ public final class Stalls {
                 disconnected(cluster)));
   }
 
-  /** Whoever waited before the setting was taken away may wait for a moment still. */
+  /** Commits can keep waiting briefly after the setting is cleared. */
   private static String awaited(SynchronousSetting setting) {
     if (setting.needed() == 0) {
       return "standbys";
@@ -130,7 +130,7 @@ public final class Stalls {
     return setting.needed() + " of " + (names.equals("*") ? "all standbys" : names);
   }
 
-  /** Which standbys answer and do not stream, and why. */
+  /** Lists the responding standbys that are not streaming, with reasons. */
   private static String disconnected(ClusterObservations cluster) {
     return cluster.others().stream()
         .flatMap(node ->

@@ -14,8 +14,8 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What history keeps of a changed view: a node's change of state, and that the writes of a primary
- * that answers no longer come through.
+ * Creates history events from a change of a cluster view: node state changes, and writes that stall
+ * or resume.
  */
 public final class ViewTransitions {
   private final Actor observer;
@@ -61,7 +61,7 @@ public final class ViewTransitions {
       return Optional.of(event(after, type, evidence, Map.of()));
     }
     if (stalled(from) && to.takesWrites()) {
-      String reason = "writes come through again; " + evidence;
+      String reason = "writes have resumed; " + evidence;
       return Optional.of(event(after, "cluster.writes_resumed", reason, Map.of()));
     }
     return Optional.empty();

@@ -21,14 +21,14 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what is known of a node into what people are shown; a pure function. */
+/** Builds the displayed state of a node from its observations, as a pure function. */
 public final class Views {
   private record Judged(NodeState state, String detail) {}
 
   private Views() {}
 
   /**
-   * @param before the view this one replaces, whose state may still last; null for the first
+   * @param before the previous view; null for the first
    * @param now the wall clock, for {@link NodeView#since}
    */
   public static NodeView view(
@@ -71,14 +71,13 @@ public final class Views {
       long nowNanos) {
     if (seen.node().maintenance()) {
       return new Judged(
-          NodeState.MAINTENANCE,
-          "an operator works on it" + HandsOff.told(seen.node().maintainedBy()));
+          NodeState.MAINTENANCE, "in maintenance" + HandsOff.told(seen.node().maintainedBy()));
     }
     if (seen.latest() == null) {
-      return new Judged(NodeState.UNKNOWN, "not observed yet");
+      return new Judged(NodeState.UNKNOWN, "not probed yet");
     }
     if (seen.stale(cluster.staleAfter(), nowNanos)) {
-      return new Judged(NodeState.STALE, "not looked at for too long");
+      return new Judged(NodeState.STALE, "the last probe is too old");
     }
     return switch (seen.latest().result()) {
       case ProbeResult.Failed failed -> failing(cluster, seen, failed, nowNanos);
@@ -99,41 +98,45 @@ public final class Views {
         Optional.ofNullable(cluster.successor()).flatMap(cluster::node).orElse(null);
     if (published && successor != null) {
       return new Judged(
-          NodeState.STRAY, "takes writes, and " + successor.node().name() + " has taken its place");
+          NodeState.STRAY,
+          "accepts writes, but " + successor.node().name() + " has replaced it as the primary");
     }
     if (successor == seen) {
-      return new Judged(NodeState.PRIMARY, "takes writes in the published primary's place");
+      return new Judged(NodeState.PRIMARY, "accepts writes and has replaced the published primary");
     }
     if (!published && cluster.cluster().primary() != null) {
       return new Judged(NodeState.STRAY, Succession.whyNotFollowed(cluster, seen));
     }
     return new Judged(
         NodeState.PRIMARY,
-        Stalls.of(cluster, seen, nowNanos).map(Stalls.Stall::evidence).orElse("takes writes"));
+        Stalls.of(cluster, seen, nowNanos).map(Stalls.Stall::evidence).orElse("accepts writes"));
   }
 
   /**
-   * By what came of a write that was tried there, once one was.
+   * Classifies a read-only primary, using the latest test write if there is one.
    *
-   * @param exempt who is acknowledged there all the same; of the published primary nobody, since a
-   *     switchover gives it back or leaves it soon
+   * @param exempt the roles, databases and subscriptions that can bypass the fence; ignored for the
+   *     published primary, which a switchover fences only briefly
    */
   private static Judged fenced(@Nullable List<String> exempt, @Nullable WriteCheck check) {
     if (exempt != null && !exempt.isEmpty()) {
       return new Judged(
           NodeState.STRAY,
-          "read-only, and these wait for no standby there: " + String.join(", ", exempt));
+          "read-only by default, but not fully fenced; exempt from synchronous commit: "
+              + String.join(", ", exempt));
     }
     if (check == null || !(check.result() instanceof WriteCheck.Fenced tried)) {
       return new Judged(NodeState.FENCED, "fenced: its transactions are read-only");
     }
     String writers =
-        tried.writers().isEmpty() ? "" : "; somebody writes there still: " + tried.writers();
+        tried.writers().isEmpty() ? "" : "; clients are still trying to write: " + tried.writers();
     return tried.held()
-        ? new Judged(NodeState.FENCED, "fenced: a write that insists is not acknowledged" + writers)
+        ? new Judged(NodeState.FENCED, "fenced: even forced writes are not acknowledged" + writers)
         : new Judged(
             NodeState.STRAY,
-            "read-only, and acknowledges writes that insist: stop it on its host" + writers);
+            "read-only by default, but forced writes are acknowledged; stop PostgreSQL"
+                + " on its host"
+                + writers);
   }
 
   private static Judged standby(
@@ -152,25 +155,25 @@ public final class Views {
     Duration warning = cluster.cluster().policy().lagWarning();
     if (lagTime.filter(lag -> lag.compareTo(warning) > 0).isPresent()) {
       return new Judged(
-          NodeState.LAGGING, "replays later than " + Amounts.time(warning) + heldUp(state));
+          NodeState.LAGGING, "replay lag exceeds " + Amounts.time(warning) + heldUp(state));
     }
     return new Judged(NodeState.STREAMING, "streams from " + receiver.host() + heldUp(state));
   }
 
-  /** Why it would not take writes soon after it was promoted; empty when nothing is known. */
+  /** Describes what would delay the standby's promotion; empty if nothing is known. */
   private static String heldUp(ServerState state) {
     if (state.replayPaused()) {
-      return "; its replay is paused, and SELECT pg_wal_replay_resume() resumes it";
+      return "; WAL replay is paused (resume it with SELECT pg_wal_replay_resume())";
     }
     Recovery recovery = state.recovery();
     if (recovery == null) {
       return "";
     }
-    String replays = recovery.complete() ? "" : "; it still replays its own WAL";
+    String replays = recovery.complete() ? "" : "; it is still replaying local WAL";
     return recovery.heldUpBy() == null ? replays : replays + "; " + recovery.heldUpBy();
   }
 
-  /** It may stream without a break, from an old primary that writes nothing which counts. */
+  /** Detects a standby that still streams from a former primary on an old timeline. */
   private static Optional<String> leftBehind(
       ClusterObservations cluster, ServerState.Receiver receiver) {
     return cluster
@@ -180,20 +183,20 @@ public final class Views {
                 .current()
                 .filter(state -> !state.inRecovery() && state.timeline() > receiver.timeline())
                 .map(state ->
-                    "gets nothing that %s writes: it streams from %s, on timeline %d of before"
+                    "receives no WAL from %s: it streams from %s on old timeline %d"
                         .formatted(primary.node().name(), receiver.host(), receiver.timeline())));
   }
 
   /**
-   * Why a standby does not stream, a clause. Only when its replay has come to the end of the WAL on
-   * its disk does it ask for more (PostgreSQL's xlogrecovery.c, {@code
-   * WaitForWALToBecomeAvailable}), so what holds the replay up belongs to it.
+   * Returns a clause that says why a standby is not streaming. It includes replay delays, because a
+   * standby requests WAL only after replaying its local WAL (PostgreSQL's xlogrecovery.c, {@code
+   * WaitForWALToBecomeAvailable}).
    */
   static String disconnected(
       ClusterObservations cluster, NodeObservations seen, ServerState state) {
     Lineage.Fork fork = cluster.fork(seen).orElse(null);
     if (fork != null) {
-      return "receives no WAL: its history parts from the primary's on timeline %d at %s"
+      return "receives no WAL: it diverged from the primary on timeline %d at %s"
           .formatted(fork.timeline(), fork.at());
     }
     if (!state.hasUpstream()) {
@@ -216,7 +219,7 @@ public final class Views {
           new Judged(
               kind == FailureKind.STARTING_UP ? NodeState.STARTING : NodeState.REJECTING,
               Succession.mayTakeWrites(cluster, seen)
-                  ? failed.detail() + "; it was the primary before, and may take writes still"
+                  ? failed.detail() + "; it is a former primary and may still be accepting writes"
                   : failed.detail());
       case UNKNOWN -> new Judged(NodeState.STALE, failed.detail());
       case DEAD_AT_ONCE -> down(cluster, seen, failed);

@@ -17,23 +17,22 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standbys as witnesses for a primary that this observer cannot use; pure functions.
+ * Selects the standbys that can confirm the failure of a primary, as pure functions.
  *
- * <p>A standby that streams from another standby bears no witness: what it hears does not come from
- * the primary.
+ * <p>A cascading standby is not a witness, because its messages do not come from the primary.
  */
 public final class Witnesses {
   /**
-   * A standby that streamed so shortly before the primary was lost may have lost it for the same
-   * reason: longer than a receiver waits before it connects again, which is 5 s by default.
+   * A standby that disconnected this shortly before the failure may have done so for the same
+   * reason. The window exceeds the default reconnect interval of 5 s.
    */
   private static final Duration LATELY = Duration.ofSeconds(10);
 
   private Witnesses() {}
 
   /**
-   * The standbys that answer, and streamed from the primary when it was last usable. One that was
-   * disconnected long before, or was cut, says nothing about the primary by not streaming.
+   * Returns the responding standbys that were streaming from the primary when it was last
+   * available. One that was detached or disconnected long before provides no evidence.
    */
   static List<NodeObservations> answering(ClusterObservations seen) {
     OptionalLong lostNanos = seen.primary().map(Witnesses::lastUsable).orElse(OptionalLong.empty());
@@ -45,8 +44,8 @@ public final class Witnesses {
   }
 
   /**
-   * An observer that stood still finds the loss late, and has not looked at the standbys either. To
-   * a primary that was back for a moment only they had no time to connect again.
+   * Uses the last response, because a stalled instance detects the failure late. A brief return of
+   * the primary is ignored, because the standbys had no time to reconnect.
    */
   private static OptionalLong lastUsable(NodeObservations primary) {
     Observation last = primary.lastAnswer();
@@ -79,12 +78,12 @@ public final class Witnesses {
   }
 
   /**
-   * The standbys that claim to stream from a primary which this observer cannot use, while for half
-   * the silence limit no message has reached them: a silent network looks the same to them as an
-   * idle primary, until they ask it for a sign of life.
+   * Returns the standbys that should request a keepalive from the unreachable primary: those that
+   * report streaming but have had no message for half the silence limit. To them, a network failure
+   * looks like an idle primary.
    *
-   * <p>A primary that closes its connections closes theirs, too: whoever has not been looked at
-   * since then most likely has the answer already, and is needed for other things.
+   * <p>If the primary closed its connections, a standby is probed first, because it has probably
+   * noticed already.
    */
   public static List<Node> worthAsking(ClusterObservations seen, long nowNanos) {
     NodeObservations primary = seen.primary().orElse(null);
@@ -118,9 +117,9 @@ public final class Witnesses {
   }
 
   /**
-   * Whom it streams from is known from those that send to it: the address is whatever its own
-   * {@code primary_conninfo} says (PostgreSQL manual, 27.2.6, {@code sender_host}), and may name a
-   * host otherwise than the inventory. Others' addresses are compared only where no sender tells.
+   * Identifies the upstream from the senders' lists where possible. A standby's {@code sender_host}
+   * comes from its {@code primary_conninfo} (PostgreSQL manual, 27.2.6) and may differ from the
+   * inventory address.
    */
   private static boolean hearsAnotherStandby(ClusterObservations seen, NodeObservations node) {
     HostPort from = upstream(node);
@@ -148,7 +147,7 @@ public final class Witnesses {
     return node.node().replicationAddress().equals(address);
   }
 
-  /** Whether its stream of then, whoever sent it, is the one of now. */
+  /** Whether the standby has kept the same upstream since the primary's last response. */
   private static boolean streamedAtLastAnswer(ClusterObservations seen, NodeObservations node) {
     return seen.primary()
         .filter(primary -> primary.lastKnown().filter(state -> !state.inRecovery()).isPresent())
@@ -157,7 +156,7 @@ public final class Witnesses {
         .isPresent();
   }
 
-  /** The standbys that streamed under that name about when the primary answered last. */
+  /** Returns the standbys that used the name around the primary's last response. */
   private static Set<NodeObservations> bearersThen(ClusterObservations seen, String name) {
     Observation last = seen.primary().map(NodeObservations::lastAnswer).orElse(null);
     return last == null
@@ -168,8 +167,8 @@ public final class Witnesses {
   }
 
   /**
-   * Whether the primary, when it answered last, had receivers, and all of them are nodes known by
-   * their names: then whoever is not among them has another sender.
+   * Whether the primary last had receivers and each matches exactly one node. Any other streaming
+   * standby must then be cascading.
    */
   private static boolean everyReceiverIsKnown(ClusterObservations seen) {
     List<ServerState.Sender> senders =

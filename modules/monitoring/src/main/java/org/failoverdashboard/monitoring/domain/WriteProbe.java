@@ -12,28 +12,28 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a small write on the published primary of one cluster now and then, over a connection of
- * its own, for as long as it runs.
+ * Periodically makes a small test write on a cluster's published primary, over a dedicated
+ * connection.
  *
- * <p>Invariants: nothing is written on a standby, a fenced node or one in maintenance. At most one
- * write is under way: one that does not come back is waited for, and what the server says it waits
- * for is told again and again, so that a wedged disk does not collect stuck sessions.
+ * <p>Invariants: it never writes to a standby, a fenced node or a node in maintenance. At most one
+ * write is in progress, so that sessions do not pile up on a hung disk. The wait event of a stuck
+ * write is reported repeatedly.
  */
 public final class WriteProbe {
-  /** The connection that is written over: kept from one write to the next. */
+  /** The connection for test writes, which is reused. */
   public interface Connection {
-    /** Sends a small write, and returns at once. */
+    /** Starts a test write without waiting for it. */
     Write write(Node primary) throws NodeException, InterruptedException;
 
     /**
-     * Takes a little room where tables are, for a moment.
+     * Checks for free space on the data disk with a temporary file.
      *
-     * @return {@link WriteCheck.Refused} where there is none; null when it has not ended by then
+     * @return {@link WriteCheck.Refused} if the disk is full; null on timeout
      */
     WriteCheck.@Nullable Result room(Node primary, Duration patience)
         throws NodeException, InterruptedException;
 
-    /** Closes it at once: a write that is under way could not be waited for. */
+    /** Aborts the connection without waiting for a write in progress. */
     void drop();
   }
 
@@ -42,31 +42,31 @@ public final class WriteProbe {
     boolean endedWithin(Duration patience) throws InterruptedException;
 
     /**
-     * The wait event of the session that makes it, as {@code pg_stat_activity} has it; {@link
-     * WriteProbe#WAITS_FOR_CLIENT} when that is gone.
+     * Returns the session's wait event from {@code pg_stat_activity}, or {@link
+     * WriteProbe#WAITS_FOR_CLIENT} if the session is gone.
      *
-     * @throws NodeException when the server does not say
+     * @throws NodeException if the query fails
      */
     String waitsFor() throws NodeException, InterruptedException;
 
-    /** Asks the server to end it. */
+    /** Cancels the statement. */
     void cancel() throws NodeException, InterruptedException;
 
     /**
-     * What came of it once it has ended.
+     * Returns the result of the finished write.
      *
-     * @throws NodeException when the connection failed, which says nothing about writes
+     * @throws NodeException if the connection failed, which says nothing about writes
      */
     WriteCheck.Result result() throws NodeException;
   }
 
-  /** Where checks go. */
+  /** Receives the results of test writes. */
   @FunctionalInterface
   public interface Sink {
     void checked(Node node, WriteCheck check);
   }
 
-  /** Then the server is not at work on what was sent: the way to it is the trouble. */
+  /** The wait event prefix of an idle session, which indicates a network problem, not a stall. */
   public static final String WAITS_FOR_CLIENT = "Client/";
 
   private static final Duration AFTER_TROUBLE = Duration.ofSeconds(5);
@@ -96,7 +96,7 @@ public final class WriteProbe {
     this.time = time;
   }
 
-  /** Tries until it is interrupted. */
+  /** Makes test writes until the thread is interrupted. */
   public void run() throws InterruptedException {
     try {
       while (true) {
@@ -114,8 +114,8 @@ public final class WriteProbe {
   }
 
   /**
-   * What went wrong counts until the next try, and may be over by then: somebody who tries once in
-   * an hour would have a primary replaced for one refused write.
+   * Retries sooner after a failure, which counts until the next attempt. Otherwise, with a long
+   * interval, one rejected write could cause a failover.
    */
   static Duration pause(Policy policy, ClusterObservations seen) {
     Duration interval = policy.writeProbeInterval();
@@ -136,9 +136,9 @@ public final class WriteProbe {
   }
 
   /**
-   * The published primary, while it answers and nobody works on it. The connection is kept while it
-   * is read-only for a while: signing in costs more than anything else here. It is not while the
-   * primary is silent: what lies on the way may have forgotten the connection.
+   * Returns the published primary if it responds and is not in maintenance. The connection is kept
+   * while it is read-only, because logins are expensive. It is dropped while the primary is
+   * unresponsive, because a firewall may have discarded its state.
    */
   private Optional<NodeObservations> inUse() {
     return seen.get()
@@ -150,7 +150,7 @@ public final class WriteProbe {
     return primary.current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
-  /** One that is refused is tried once more first: somebody may only have ended that session. */
+  /** Retries a rejected write once, because the error may affect only that session. */
   private void tryOn(Node primary) throws InterruptedException {
     WriteCheck.Result result = cameOf(primary);
     if (result instanceof WriteCheck.Refused) {
@@ -173,7 +173,7 @@ public final class WriteProbe {
     return seenNanos == null || time.nanoTime() - seenNanos >= WHILE_THERE_IS_ROOM.toNanos();
   }
 
-  /** Why there is none, or null: another answer than before counts once it was given twice. */
+  /** Returns the disk-full error, or null. A changed result must be seen twice. */
   private @Nullable String room(Node primary) throws InterruptedException {
     String missing = roomNow(primary);
     if (seen.get().lackRoom() == (missing != null)) {
@@ -198,20 +198,20 @@ public final class WriteProbe {
     }
   }
 
-  /** The system's own words, without the file's name, which is another one at each try. */
+  /** Extracts the operating system's message without the file name, which changes every time. */
   private static String reason(String message) {
     String line = message.lines().findFirst().orElse("");
     return line.substring(line.lastIndexOf(": ") + 1).strip();
   }
 
-  /** Null where the way to the server is the trouble. */
+  /** Makes one test write; returns null on a network problem. */
   private WriteCheck.@Nullable Result cameOf(Node primary) throws InterruptedException {
     try {
       Write write = connection.write(primary);
       while (!write.endedWithin(policy.writeStallLimit())) {
         String waitsFor = write.waitsFor();
         if (waitsFor.startsWith(WAITS_FOR_CLIENT)) {
-          // The write, or its answer, did not come through.
+          // The statement or its response was lost in the network.
           connection.drop();
           return null;
         }

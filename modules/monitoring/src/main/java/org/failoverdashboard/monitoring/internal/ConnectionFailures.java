@@ -16,7 +16,7 @@ import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
-/** Tells from the driver's exception how a server could not be used. */
+/** Classifies JDBC driver exceptions by {@link FailureKind}. */
 final class ConnectionFailures {
   private ConnectionFailures() {}
 
@@ -64,8 +64,8 @@ final class ConnectionFailures {
   }
 
   /**
-   * Asked after the socket, which may break in the middle of a handshake. The driver gives these
-   * the same SQLSTATE as a broken connection, which would be proof of death.
+   * Checked after socket errors, which can interrupt a handshake. The driver gives TLS errors the
+   * SQLSTATE of a broken connection, which would count as evidence of a crash.
    */
   private static boolean isUntrusted(SQLException failure) {
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
@@ -75,17 +75,17 @@ final class ConnectionFailures {
         return true;
       }
     }
-    // The driver's verifier names itself in whatever language it says that a name is wrong.
+    // The verifier's class name appears in every translation of the message.
     return message(failure).contains("PgjdbcHostnameVerifier");
   }
 
-  /** "Network is unreachable" comes as this class too, and proves nothing about the server. */
+  /** "Network is unreachable" also has this class, and proves nothing about the server. */
   private static FailureKind ofBroken(SocketException failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
     return message.contains("unreachable") ? FailureKind.UNROUTABLE : FailureKind.RESET;
   }
 
-  /** The kernel's reasons share one Java class; only its message tells them apart. */
+  /** Several kernel errors share this exception class and differ only in the message. */
   private static FailureKind ofConnect(ConnectException failure) {
     String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
     if (message.contains("timed out")) {
@@ -118,7 +118,7 @@ final class ConnectionFailures {
     return message.contains("shutting down") ? FailureKind.SHUTTING_DOWN : FailureKind.STARTING_UP;
   }
 
-  /** Of a network the driver says only that something failed; a server speaks for itself. */
+  /** Replaces the driver's vague network messages, and keeps the server's own messages. */
   private static String words(FailureKind kind, SQLException failure) {
     return switch (kind) {
       case TIMED_OUT, REFUSED, RESET, UNROUTABLE, UNRESOLVED -> kind.words();

@@ -13,10 +13,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one open control connection for each node.
+ * Keeps one open connection to each node for administrative statements.
  *
- * <p>Invariant: a connection is used by one caller at a time, and a connection on which anything
- * failed is never used again.
+ * <p>Invariant: a connection has one user at a time and is discarded after any failure.
  */
 final class ControlConnections implements NodeConnections {
   private static final class Slot {
@@ -74,8 +73,8 @@ final class ControlConnections implements NodeConnections {
   }
 
   /**
-   * Opens and uses the connection ahead of need; a failure is left to whoever needs it. Nobody
-   * waits for a sign-in that takes long: whoever needs a connection meanwhile opens one.
+   * Opens and exercises the connection in advance, ignoring failures. The login happens outside the
+   * lock, so that a slow one does not block other callers.
    */
   void warm(Node node, Duration timeout, Work<?> exercise) {
     try {
@@ -85,7 +84,7 @@ final class ControlConnections implements NodeConnections {
       }
       with(node, timeout, exercise);
     } catch (SQLException notNow) {
-      // Whoever needs it meets the same failure, and tells it.
+      // The next real caller gets the same failure and reports it.
     }
   }
 
@@ -103,7 +102,7 @@ final class ControlConnections implements NodeConnections {
     fresh.close();
   }
 
-  /** Closes the connection of a node that is no longer watched. */
+  /** Closes the connection of a node that is no longer monitored. */
   void forget(NodeId node) {
     Slot slot = slots.remove(node);
     if (slot == null) {

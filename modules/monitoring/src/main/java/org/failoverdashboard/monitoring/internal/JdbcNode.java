@@ -9,7 +9,7 @@ import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.postgresql.PGConnection;
 
-/** A node as its monitor reaches it. The first time it waits for its turn to sign in. */
+/** Opens JDBC probe sessions to a node. The first connection attempt is throttled. */
 final class JdbcNode implements NodeMonitor.Server {
   private final Node node;
   private final NodeConnector connector;
@@ -24,7 +24,7 @@ final class JdbcNode implements NodeMonitor.Server {
     this.probe = probe;
   }
 
-  /** To be called before anything is measured. */
+  /** Waits for a connection permit. Call it before any timing starts. */
   void awaitTurn() throws InterruptedException {
     placed = sluice.enter();
   }
@@ -43,7 +43,7 @@ final class JdbcNode implements NodeMonitor.Server {
     }
   }
 
-  /** A thread that is interrupted in a read gets to know it as the driver's failure. */
+  /** Converts a driver exception, which may have been caused by an interrupt during a read. */
   static NodeException failed(SQLException failure) throws InterruptedException {
     throwIfInterrupted();
     return ConnectionFailures.of(failure);
@@ -89,7 +89,7 @@ final class JdbcNode implements NodeMonitor.Server {
       try {
         connection.close();
       } catch (SQLException alreadyGone) {
-        // nothing is left to be closed
+        // The connection is already closed.
       }
     }
   }

@@ -17,9 +17,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
 
-/** The standbys whose {@code wal_receiver_timeout} is changed, over their control connections. */
+/** Reads and changes {@code wal_receiver_timeout} on standbys over their control connections. */
 final class JdbcStandbys implements ReceiverTimeouts.Standbys {
-  /** Looks at a node now, and records what was seen. */
+  /** Probes a node now and records the result. */
   @FunctionalInterface
   interface Look {
     Optional<ServerState> at(ClusterId cluster, Node node, Duration timeout);
@@ -95,7 +95,7 @@ final class JdbcStandbys implements ReceiverTimeouts.Standbys {
           } catch (NodeException noTestimony) {
             LOG.log(
                 Level.WARNING,
-                "{0}: cannot find out whether its standby still hears the primary: {1}",
+                "{0}: cannot check whether the standby still reaches the primary: {1}",
                 name,
                 noTestimony.getMessage());
           } catch (InterruptedException stopped) {

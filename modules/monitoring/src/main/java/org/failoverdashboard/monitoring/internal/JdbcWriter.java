@@ -21,16 +21,15 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
- * Makes small writes on a primary, each on a thread of its own, so that whoever began it can go on
- * to ask the server what it waits for.
+ * Executes test writes on a primary over JDBC. Each runs on its own thread, so that the caller can
+ * query its wait event.
  *
- * <p>The message is transactional: only then is it committed like a client's write, flushed to the
- * primary's disk and confirmed by synchronous standbys. One that is not transactional is inserted
- * and neither flushed nor waited for (PostgreSQL manual, 9.28.6 and 28.4). It costs one transaction
- * id and about 110 bytes of WAL, of which logical decoding hands on only its prefix.
+ * <p>The write is a transactional logical message, because only that kind is flushed and confirmed
+ * by synchronous standbys like a client's commit (PostgreSQL manual, 9.28.6 and 28.4). It costs one
+ * transaction ID and about 110 bytes of WAL; logical decoding sees only its prefix.
  *
- * <p>A wait for standbys that is cancelled is acknowledged with a warning (PostgreSQL manual,
- * 26.2.8): the write is on the primary's disk, and nobody has confirmed it.
+ * <p>Canceling a wait for standbys returns success with a warning (PostgreSQL manual, 26.2.8): the
+ * write is flushed locally but unconfirmed.
  */
 final class JdbcWriter implements WriteProbe.Connection {
   private static final Duration ANSWER = Duration.ofSeconds(1);
@@ -40,8 +39,7 @@ final class JdbcWriter implements WriteProbe.Connection {
 
   /**
    * Spills 56 kB into a temporary file. It needs no table, WAL or catalog row, and the file is
-   * removed on failure too. On a disk that hangs one session stays with it, which keeps all others,
-   * and all observers, from beginning another.
+   * removed even on failure. While one session hangs in this query, all instances skip the spill.
    */
   private static final String ROOM =
       """
@@ -51,8 +49,8 @@ final class JdbcWriter implements WriteProbe.Connection {
       """;
 
   private static final String WAITS_FOR =
-      "select coalesce(wait_event_type || '/' || wait_event, 'its processor')"
-          + " from pg_stat_activity where pid = ?";
+      "select coalesce(wait_event_type || '/' || wait_event, 'CPU') from"
+          + " pg_stat_activity where pid = ?";
 
   private static final String CANCELLED = "57014";
 
@@ -66,8 +64,8 @@ final class JdbcWriter implements WriteProbe.Connection {
   private @Nullable Node connectedTo;
 
   /**
-   * @param control over which the server is asked what a write waits for
-   * @param threads starts a thread of that name
+   * @param control used to query the wait event of a write
+   * @param threads starts a named thread
    */
   JdbcWriter(
       Policy policy,
@@ -127,10 +125,10 @@ final class JdbcWriter implements WriteProbe.Connection {
     return fresh;
   }
 
-  /** Whoever finds no place has a turn again: of all that connect, this hurries least. */
+  /** Fails without a connection permit. Test writes have the lowest priority and are retried. */
   private Connection open(Node primary) throws SQLException, InterruptedException {
     if (!sluice.enter()) {
-      throw new SQLException("too many connect at once", CANCELLED);
+      throw new SQLException("too many concurrent connection attempts", CANCELLED);
     }
     try {
       return connector.openCalmly(primary);
@@ -161,10 +159,10 @@ final class JdbcWriter implements WriteProbe.Connection {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final long begunNanos = time.nanoTime();
     private volatile @Nullable SQLException failure;
-    private volatile Result result = new WriteCheck.Stuck("nothing known");
+    private volatile Result result = new WriteCheck.Stuck("an unknown event");
 
     /**
-     * @param backend the process of the server that makes it
+     * @param backend the process ID of the session's backend
      */
     Write(String sql, Node primary, Statement statement, int backend) {
       this.sql = sql;
@@ -215,7 +213,7 @@ final class JdbcWriter implements WriteProbe.Connection {
       }
     }
 
-    /** Over another connection, which the driver opens. */
+    /** The driver sends the cancel request over a separate connection. */
     @Override
     public void cancel() throws NodeException, InterruptedException {
       try {
@@ -234,7 +232,9 @@ final class JdbcWriter implements WriteProbe.Connection {
       return result;
     }
 
-    /** Class 08 is the connection's; 57P is the server's end, which its monitor tells. */
+    /**
+     * Excludes connection errors (class 08) and shutdowns (57P), which the node monitor reports.
+     */
     private static boolean ofServer(SQLException failed) {
       String state = String.valueOf(failed.getSQLState());
       return !state.startsWith("08") && !state.startsWith("57P");

@@ -11,15 +11,15 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.Turns;
 
 /**
- * Monitoring put together, for the container and for observers that run without one. Nothing
- * happens by itself: whoever holds it performs every {@link Duty} as often as that duty says.
+ * Wires up the monitoring components, with or without a container. It has no timers: the caller
+ * must perform each {@link Duty} at its interval.
  */
 public final class MonitoringAssembly {
-  /** What has to be done periodically, the first time at once. */
+  /** A periodic task, whose first run is immediate. */
   public enum Duty {
     REFRESH(Duration.ofSeconds(5)),
     RECONSIDER(Duration.ofMillis(250)),
-    /** Each node has its turn every five seconds. */
+    /** Exercises control connections in batches, each one every five seconds. */
     WARM(Duration.ofMillis(250));
 
     private final Duration every;
@@ -39,9 +39,9 @@ public final class MonitoringAssembly {
   private final Monitors monitors;
 
   /**
-   * @param announcer is told what is seen
-   * @param threads one thread for each node that is watched, and short-lived ones
-   * @param observer the name under which observations are recorded
+   * @param announcer receives the monitoring results
+   * @param threads creates one thread per monitored node, and short-lived ones
+   * @param observer the name of this instance
    */
   public MonitoringAssembly(
       Inventory inventory, Announcer announcer, ThreadFactory threads, String observer, Time time) {
@@ -64,7 +64,7 @@ public final class MonitoringAssembly {
     return connections;
   }
 
-  /** Does what is due now. */
+  /** Runs a periodic task once. */
   public void perform(Duty duty) {
     switch (duty) {
       case REFRESH -> {
@@ -76,12 +76,12 @@ public final class MonitoringAssembly {
     }
   }
 
-  /** Nodes came, went, or changed. */
+  /** Updates the monitors after nodes were added, removed or changed. */
   public void inventoryChanged() {
     monitors.reconcile();
   }
 
-  /** Ends every watch. */
+  /** Stops all monitoring. */
   public void stop() {
     monitors.stopAll();
     ScramProvider.uninstall();

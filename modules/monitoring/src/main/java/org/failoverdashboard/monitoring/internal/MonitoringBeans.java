@@ -19,7 +19,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Offers monitoring for injection. */
+/** CDI producers for the monitoring services. */
 @ApplicationScoped
 class MonitoringBeans {
   @Resource(lookup = MonitoringTimers.THREADS)

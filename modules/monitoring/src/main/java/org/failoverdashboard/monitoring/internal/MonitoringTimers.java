@@ -19,7 +19,7 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.monitoring.internal.MonitoringAssembly.Duty;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
-/** What monitoring does periodically. Timers are not persistent: every observer runs its own. */
+/** Runs the periodic monitoring tasks. Timers are not persistent: each instance runs its own. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -31,7 +31,7 @@ public class MonitoringTimers {
   @Inject private MonitoringAssembly monitoring;
   @Resource private TimerService timers;
 
-  /** By their names: any info but a string the container serializes for each call. */
+  /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
     for (Duty duty : Duty.values()) {

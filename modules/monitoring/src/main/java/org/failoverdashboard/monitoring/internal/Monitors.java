@@ -46,7 +46,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one monitor for each node of the inventory, and answers what they see. */
+/** Runs a monitor for each node in the inventory and provides their latest results. */
 final class Monitors implements LiveState, ClusterWatches {
   private record NodeThread(Node node, Policy policy, Thread thread) {}
 
@@ -67,7 +67,7 @@ final class Monitors implements LiveState, ClusterWatches {
   private final Map<NodeId, NodeThread> running = new ConcurrentHashMap<>();
   private final Map<ClusterId, WriteThread> writing = new ConcurrentHashMap<>();
 
-  /** When each server was started, as it said last. */
+  /** The last reported start time of each server. */
   private final Map<NodeId, Instant> started = new ConcurrentHashMap<>();
 
   Monitors(
@@ -91,7 +91,7 @@ final class Monitors implements LiveState, ClusterWatches {
     this.histories = new TimelineReader(new HistoryFiles(control), this::startThread, time);
   }
 
-  /** Starts, changes and stops monitors so that they fit the inventory. Safe to repeat. */
+  /** Starts, restarts and stops monitors to match the inventory. Idempotent. */
   synchronized void reconcile() {
     List<Cluster> clusters = inventory.clusters();
     Set<ClusterId> declared = clusters.stream().map(Cluster::id).collect(toSet());
@@ -128,22 +128,24 @@ final class Monitors implements LiveState, ClusterWatches {
     }
   }
 
-  /** Looks at every cluster again without a new observation, since silence grows by itself. */
+  /**
+   * Re-evaluates every cluster without a new observation, because timeouts expire between probes.
+   */
   void reconsider() {
     watches.values().forEach(ClusterWatch::reconsider);
   }
 
-  /** Uses control connections ahead of need, so that a failover does not wait for a sign-in. */
+  /** Exercises all control connections, so that a failover does not wait for a login. */
   void warm() {
     warm(replaceable());
   }
 
-  /** Uses control connections ahead of need, of the nodes whose turn it is. */
+  /** Exercises the control connections of the next batch of nodes. */
   void warm(Turns turns) {
     warm(turns.next(replaceable(), Node::id));
   }
 
-  /** Nobody acts in a hurry on the only server of a cluster: there is none to take its place. */
+  /** Skips single-node clusters, which cannot fail over. */
   private List<Node> replaceable() {
     return watches.values().stream()
         .map(watch -> watch.observations().cluster().nodes())
@@ -159,8 +161,8 @@ final class Monitors implements LiveState, ClusterWatches {
   }
 
   /**
-   * A standby that is back does not wait for its turn: it may be needed at once, and has just ended
-   * its control connection. That is found out by the first use, so that the second opens one.
+   * Reconnects to a restarted standby immediately, because a failover may need it. The first use
+   * detects the broken control connection, and the second opens a new one.
    */
   private void warmIfRestarted(Node node, ServerState state) {
     Instant before = started.put(node.id(), state.startedAt());
@@ -175,7 +177,7 @@ final class Monitors implements LiveState, ClusterWatches {
     }
   }
 
-  /** One that finds no place has its turn again. */
+  /** Skips the node until the next round if no connection permit is free. */
   private void warm(Node node) {
     if (sluice.enterNow()) {
       try {
@@ -321,7 +323,7 @@ final class Monitors implements LiveState, ClusterWatches {
     }
   }
 
-  /** Only an answer is recorded: whether a node is down is for its own monitor to say. */
+  /** Records only successful probes. Only the node's own monitor reports failures. */
   private Optional<ServerState> lookAt(ClusterId cluster, Node node, Duration timeout) {
     long sent = time.nanoTime();
     try {
@@ -389,9 +391,8 @@ final class Monitors implements LiveState, ClusterWatches {
   }
 
   /**
-   * What keeps a control connection quick: a new server process reads the catalogs, plans the look
-   * and loads PL/pgSQL, in which steps wait, at the first use of each. On a slow machine that took
-   * 50 to 80 ms of a failover.
+   * Warms up a control connection. On first use, a new backend reads the catalogs, plans the probe
+   * and loads PL/pgSQL, which adds 50 to 80 ms to a failover on a slow machine.
    */
   private record Exercise(Probe probe) implements NodeConnections.Work<ServerState> {
     private static final String WAIT_FOR_NOTHING =
@@ -411,9 +412,9 @@ final class Monitors implements LiveState, ClusterWatches {
       try (Statement statement = connection.createStatement()) {
         statement.execute(WAIT_FOR_NOTHING);
       } catch (SQLException withoutPlpgsql) {
-        // Somebody dropped the language: the steps do without, too.
+        // PL/pgSQL was dropped. The failover steps also work without it.
       }
-      // The first look on a connection is another statement than all later ones.
+      // The first probe on a connection uses a different statement than later ones.
       if (!probe.knows(connection)) {
         probe.look(connection);
       }

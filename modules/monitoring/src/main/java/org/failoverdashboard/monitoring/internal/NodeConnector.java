@@ -21,27 +21,27 @@ import org.failoverdashboard.regions.api.postgres.SessionSettings;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.postgresql.Driver;
 
-/** Opens connections to monitored servers: straight to the server, never through a pool. */
+/** Opens direct, unpooled connections to monitored servers. */
 final class NodeConnector {
-  /** The driver counts whole seconds; one is its shortest patience while connecting. */
+  /** The driver's shortest connect timeout, as it counts in whole seconds. */
   private static final Duration SHORTEST = Duration.ofSeconds(1);
 
   /**
-   * Where nothing hurries. A busy server goes on with signing in whoever gave up, and then has the
-   * next attempt to do as well: who is impatient keeps it busy.
+   * The timeout for non-urgent connections. A busy server finishes abandoned logins, so quick
+   * retries would add to its load.
    */
   private static final Duration CALM = Duration.ofSeconds(10);
 
   /**
-   * Whoever vanishes without a word, as by a power cut, is noticed by the server within 20 s, and
-   * not after two hours (PostgreSQL manual, 19.3.2; tcp(7)).
+   * Lets the server detect a vanished client within 20 s instead of two hours (PostgreSQL manual,
+   * 19.3.2; tcp(7)).
    */
   private static final String NOTICED_SOON =
       " -c tcp_keepalives_idle=5 -c tcp_keepalives_interval=5 -c tcp_keepalives_count=3";
 
   /**
-   * Where the session has to look for whom commits wait; and it is not ended for waiting, by
-   * settings that only later versions have.
+   * Finds where the session can read the server's {@code synchronous_commit}, and disables the
+   * session timeouts that newer versions have.
    */
   private static final String SOURCE =
       """
@@ -63,7 +63,7 @@ final class NodeConnector {
   }
 
   /**
-   * @throws SQLException as the driver says; SQLSTATE 58P01 when the password cannot be had
+   * @throws SQLException from the driver, or with SQLSTATE 58P01 if the password is unavailable
    */
   Connection open(Node node) throws SQLException {
     return heeding(connect(node, credentials(node).database(), SHORTEST, Map.of()));
@@ -74,8 +74,8 @@ final class NodeConnector {
   }
 
   /**
-   * Connects as whoever streams: the server gives it the place of a WAL sender. With a database it
-   * is let in by the same line of pg_hba.conf as any other (PostgreSQL manual, 20.1).
+   * Opens a replication connection, which uses a WAL sender slot. Because it names a database, it
+   * matches the same pg_hba.conf line as a normal connection (PostgreSQL manual, 20.1).
    */
   Connection openAsReceiver(Node node) throws SQLException {
     return connect(
@@ -91,7 +91,7 @@ final class NodeConnector {
             SessionSettings.OPTIONS + NOTICED_SOON));
   }
 
-  /** Connects ahead of need, with patience for a server that is busy. */
+  /** Connects with a long timeout, for non-urgent work. */
   Connection openCalmly(Node node) throws SQLException {
     return heeding(connect(node, credentials(node).database(), CALM, Map.of()));
   }
@@ -109,7 +109,7 @@ final class NodeConnector {
     properties.setProperty("ApplicationName", "failover-dashboard");
     properties.setProperty("assumeMinServerVersion", "13");
     properties.setProperty("options", SessionSettings.OPTIONS);
-    // Planned on the server at the first look, not at the fifth.
+    // Prepare the statement on the server at the first probe instead of the fifth.
     properties.setProperty("prepareThreshold", "1");
     properties.putAll(more);
     String url =
@@ -119,7 +119,7 @@ final class NodeConnector {
             + URLEncoder.encode(database, StandardCharsets.UTF_8);
     Connection connection = salted.during(() -> driver.connect(url, properties));
     if (connection == null) {
-      throw new SQLException("not an address of PostgreSQL: " + node.address(), "08001");
+      throw new SQLException("invalid PostgreSQL address: " + node.address(), "08001");
     }
     return connection;
   }
@@ -135,8 +135,8 @@ final class NodeConnector {
   }
 
   /**
-   * What the program's role or its database was told shall not change what its writes prove: they
-   * wait for whom a client's would.
+   * Applies the server's {@code synchronous_commit} over any role or database setting, so that test
+   * writes wait for the same standbys as a client's writes.
    */
   private static void heedServer(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
@@ -156,7 +156,7 @@ final class NodeConnector {
     return Long.toString(duration.toSeconds());
   }
 
-  /** What is remembered of those it signed in with. */
+  /** Returns the cache of SCRAM salted passwords. */
   SaltedPasswords salted() {
     return salted;
   }
@@ -170,7 +170,7 @@ final class NodeConnector {
     }
   }
 
-  /** That nothing listens where a server was is known without its password. */
+  /** Checks that the port is open, which needs no password. */
   private static void requireListening(Node node) throws SQLException {
     HostPort address = node.address();
     try (Socket socket = new Socket()) {

@@ -24,45 +24,45 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One look at a server: one statement, one round trip. Works on PostgreSQL 13 and later.
+ * Reads a server's state with one statement in one round trip. Supports PostgreSQL 13 and later.
  *
- * <p>A server that is not in recovery never gets there again without a restart, and its system
- * identifier is that of its data: both are asked again only where the answer comes from another
- * postmaster, as it may through a proxy.
+ * <p>A primary cannot re-enter recovery or change its system identifier without a restart. Both are
+ * queried again only if a different postmaster responds, which can happen through a proxy.
  */
 final class Probe {
-  /** object_not_in_prerequisite_state: asked of a primary what a standby knows, or the reverse. */
+  /**
+   * object_not_in_prerequisite_state: a standby function was called on a primary, or the reverse.
+   */
   private static final String OTHER_ROLE = "55000";
 
-  /** insufficient_privilege: whoever is no member of pg_monitor sees less. */
+  /** insufficient_privilege: the role is not a member of pg_monitor. */
   private static final String FORBIDDEN = "42501";
 
   /** lock_not_available. */
   private static final String LOCKED = "55P03";
 
   /**
-   * Nothing that is read here is locked for long but {@code pg_subscription}: {@code DROP
-   * SUBSCRIPTION} keeps it from all readers for as long as its publisher does not answer
-   * (PostgreSQL's subscriptioncmds.c).
+   * Sets a lock timeout because of {@code pg_subscription}, which {@code DROP SUBSCRIPTION} locks
+   * for as long as its publisher is unresponsive (PostgreSQL's subscriptioncmds.c).
    */
   private static final String SOURCE =
       "select %s, %s, set_config('lock_timeout', '50ms', false)"
           .formatted(ServerSettings.READ_ONLY_SOURCE, ServerSettings.COMMIT_SOURCE);
 
-  /** For so long what roles and databases say of their commits is taken to stay as it was. */
+  /** How long the synchronous commit exemptions of roles and databases are cached. */
   private static final Duration EXEMPT_LASTS = Duration.ofSeconds(5);
 
   /**
-   * What is known of the server behind a connection.
+   * The cached facts about the server behind a connection.
    *
-   * @param files whether it lets us look at files; where not, its log tells of it once only
-   * @param before what it said last; null before its first answer
-   * @param exemptNanos when it was last asked whose commits do not wait; null when it never was
+   * @param files whether the role may read files; cached so that a denial is logged only once
+   * @param before the previous state; null before the first probe
+   * @param exemptNanos when exemptions were last queried; null if never
    */
   private record Known(boolean files, @Nullable ServerState before, @Nullable Long exemptNanos) {
     static final Known NOTHING = new Known(true, null, null);
 
-    /** Only a primary is asked. */
+    /** Exemptions are queried only on a primary. */
     boolean asksExempt(long now) {
       return before != null
           && !before.inRecovery()
@@ -101,7 +101,7 @@ final class Probe {
   private final Time time;
   private final Map<Connection, Known> servers = Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** A session keeps what its role had when it began. */
+  /** Cached per connection, because role settings apply at session start. */
   private final Map<Connection, ProbeStatement.Sources> sources =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -109,7 +109,7 @@ final class Probe {
     this.time = time;
   }
 
-  /** Looks once more when the server left recovery in the middle of the first look. */
+  /** Probes the server, and retries once if it left recovery during the probe. */
   ServerState look(Connection connection) throws SQLException {
     Known known = servers.getOrDefault(connection, Known.NOTHING);
     try {
@@ -125,7 +125,7 @@ final class Probe {
     }
   }
 
-  /** Whether it has looked by that connection before. */
+  /** Whether this connection has been probed before. */
   boolean knows(Connection connection) {
     return servers.containsKey(connection);
   }
@@ -160,7 +160,7 @@ final class Probe {
     }
   }
 
-  /** Asked once more where a primary is read-only by default, and not by a fence of ours. */
+  /** Checks for exempt writers if a primary is read-only by default but not fenced. */
   private static boolean isReadOnly(Connection connection, ResultSet row) throws SQLException {
     boolean byDefault = row.getBoolean(12);
     boolean inRecovery = row.getBoolean(1);

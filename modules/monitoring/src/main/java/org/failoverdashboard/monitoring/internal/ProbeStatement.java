@@ -8,18 +8,17 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.monitoring.api.sql.StandbyTimeline;
 
 /**
- * The statements by which a server is probed; all have the same columns.
+ * The SQL statements of the probe. All return the same columns.
  *
- * <p>A primary's timeline is read from the name of its current WAL file, since the control file
- * names the old one until the first checkpoint after a promotion (PostgreSQL manual, 9.28.3 and
- * 28.5). {@code pg_stat_wal_receiver} shows a receiver only once it is connected; one that is about
- * to connect is seen by its process, which is looked for only where no other was found.
+ * <p>A primary's timeline comes from its current WAL file name, because the control file has the
+ * old one until the first checkpoint after a promotion (PostgreSQL manual, 9.28.3 and 28.5). {@code
+ * pg_stat_wal_receiver} shows only a connected receiver, so a connecting one is found by its
+ * process.
  *
- * <p>The senders are those of {@code pg_stat_replication}, read by the functions under that view:
- * the view makes a row of every session of the server, which on a busy one costs more than all the
- * rest. Of what remains, reading the control file for the system identifier and preparing to look
- * for a receiver cost more than a third: so neither is done for nothing. Nor is the startup process
- * asked for where a standby streams and replays what it gets.
+ * <p>Senders are read from the functions behind {@code pg_stat_replication}: the view builds a row
+ * for every session, which dominates the cost on a busy server. The system identifier and the
+ * search for a receiver process make up over a third of the remaining cost. They and the startup
+ * process are queried only when needed.
  */
 final class ProbeStatement {
   private static final String TIMELINE_OF_A_PRIMARY =
@@ -37,7 +36,7 @@ final class ProbeStatement {
        where w.state in ('streaming', 'catchup'))\
       """;
 
-  /** In bytes: what a standby that replays at all has replayed a moment later. */
+  /** A backlog, in bytes, that a healthy standby replays almost immediately. */
   private static final int BACKLOG = 1 << 20;
 
   private static final String ANY =
@@ -93,20 +92,20 @@ final class ProbeStatement {
           .replace("{timeline}", TIMELINE_OF_A_PRIMARY)
           .replace("{senders}", SENDERS);
 
-  /** Fails in recovery. Without whose commits do not wait, which seldom changes. */
+  /** Fails in recovery. Omits the synchronous commit exemptions, which rarely change. */
   static final String OF_A_PRIMARY = ofAPrimary("null");
 
   static final String FIRST = of(true, true);
   static final String FIRST_WITHOUT_FILES = of(false, true);
 
-  /** Without what cannot have changed since the first. */
+  /** Omits the values that cannot change after the first probe. */
   static final String AGAIN = of(true, false);
 
   static final String AGAIN_WITHOUT_FILES = of(false, false);
 
   private ProbeStatement() {}
 
-  /** Asks a primary also whose commits are exempt from waiting for a standby. */
+  /** Returns the statement for a primary, including the synchronous commit exemptions. */
   static String ofAPrimaryWithExempt(int versionNumber) {
     return ofAPrimary(ServerSettings.exempt(versionNumber));
   }
@@ -116,13 +115,13 @@ final class ProbeStatement {
   }
 
   /**
-   * Where a session finds what is the server's.
+   * Where a session can read the server-wide settings.
    *
-   * @param readOnly as {@link ServerSettings#READ_ONLY_SOURCE} answers
-   * @param commit as {@link ServerSettings#COMMIT_SOURCE} answers
+   * @param readOnly the value of {@link ServerSettings#READ_ONLY_SOURCE}
+   * @param commit the value of {@link ServerSettings#COMMIT_SOURCE}
    */
   record Sources(String readOnly, String commit) {
-    /** There are a few dozen at most, and to make one takes a third of what it takes to ask it. */
+    /** Caches the few dozen variants, because building one costs a third of executing it. */
     private static final Map<Sources, Map<String, String>> MADE = new ConcurrentHashMap<>();
 
     String in(String statement) {

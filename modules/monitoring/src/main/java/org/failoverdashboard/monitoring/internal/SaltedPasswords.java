@@ -15,13 +15,11 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Remembers salted passwords of servers: what SCRAM makes of a password by hashing it some thousand
- * times. The salt belongs to the role on the server, so that it is the same for every connection,
- * and a client may keep the outcome (RFC 5802, 5.1). Signing in would otherwise be most of what it
- * takes to watch servers just when many of them come back at once.
+ * Caches SCRAM salted passwords for monitored servers. Deriving one takes thousands of hashes,
+ * which dominates CPU use when many servers reconnect at once. The salt is fixed per role, so a
+ * client may cache the result (RFC 5802, 5.1).
  *
- * <p>Invariant: in memory only, and only for connections to monitored servers; what people type is
- * never kept.
+ * <p>Invariant: the cache is in memory only and never holds the passwords of dashboard users.
  */
 final class SaltedPasswords {
   private static final ScopedValue<SaltedPasswords> SIGNING_IN = ScopedValue.newInstance();
@@ -31,18 +29,18 @@ final class SaltedPasswords {
   private final Cache<String, SecretKey> known =
       Caffeine.newBuilder().maximumSize(MOST).expireAfterAccess(FORGOTTEN_AFTER).build();
 
-  /** Derives a key, at the cost of some thousand hashes. */
+  /** Derives a key, at the cost of thousands of hashes. */
   @FunctionalInterface
   interface Derivation {
     SecretKey of(PBEKeySpec password) throws GeneralSecurityException;
   }
 
-  /** Does what signs in to a server, on this thread. */
+  /** Runs a server login on this thread with the cache enabled. */
   <T, X extends Throwable> T during(ScopedValue.CallableOp<T, X> signingIn) throws X {
     return ScopedValue.where(SIGNING_IN, this).call(signingIn);
   }
 
-  /** The remembered one where this thread signs in to a server; made now everywhere else. */
+  /** Returns the cached key during a server login, and derives it otherwise. */
   static SecretKey key(PBEKeySpec password, Derivation derivation) throws InvalidKeySpecException {
     return SIGNING_IN.isBound()
         ? SIGNING_IN.get().remembered(password, derivation)
@@ -54,7 +52,7 @@ final class SaltedPasswords {
     return Math.toIntExact(known.estimatedSize());
   }
 
-  /** Two that need the same one at once may both make it: nobody waits for another. */
+  /** Concurrent callers may both derive the same key, so that neither blocks. */
   private SecretKey remembered(PBEKeySpec password, Derivation derivation)
       throws InvalidKeySpecException {
     String name = name(password);
@@ -91,7 +89,7 @@ final class SaltedPasswords {
       String secret = String.valueOf(password.getPassword());
       return HexFormat.of().formatHex(digest.digest(secret.getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("Every Java has SHA-256.", impossible);
+      throw new IllegalStateException("This Java runtime does not support SHA-256.", impossible);
     }
   }
 }

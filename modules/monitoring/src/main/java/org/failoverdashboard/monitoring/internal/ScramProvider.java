@@ -14,8 +14,8 @@ import javax.crypto.SecretKeyFactorySpi;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Stands before the provider of the platform for the one thing that the driver derives keys by, so
- * that {@link SaltedPasswords} is asked first: the driver itself has no place for it.
+ * A security provider that routes PBKDF2 key derivation through {@link SaltedPasswords}, because
+ * the JDBC driver has no hook for a cache.
  */
 final class ScramProvider extends Provider {
   private static final long serialVersionUID = 1;
@@ -24,7 +24,7 @@ final class ScramProvider extends Provider {
   private static final String ALGORITHM = "PBKDF2WithHmacSHA256";
 
   private ScramProvider(Provider platform) {
-    super(NAME, "1", "Remembers the salted passwords of monitored servers");
+    super(NAME, "1", "Caches the salted passwords of monitored servers");
     putService(
         new Service(this, SERVICE, ALGORITHM, Derivation.class.getName(), List.of(), Map.of()) {
           @Override
@@ -34,7 +34,7 @@ final class ScramProvider extends Provider {
         });
   }
 
-  /** From now on, in this JVM; a second time it changes nothing. */
+  /** Installs the provider for the whole JVM. Idempotent. */
   static void install() {
     try {
       if (Security.getProvider(NAME) == null) {
@@ -42,7 +42,8 @@ final class ScramProvider extends Provider {
         Security.insertProviderAt(new ScramProvider(platform), 1);
       }
     } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("Every Java has " + ALGORITHM + ".", impossible);
+      throw new IllegalStateException(
+          "This Java runtime does not support " + ALGORITHM + ".", impossible);
     }
   }
 

@@ -5,11 +5,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets few connect at once where nothing hurries: the start with a thousand nodes would otherwise
- * be a storm of sign-ins in which each of them times out and begins anew.
+ * Limits concurrent non-urgent connection attempts. Otherwise, starting with a thousand nodes would
+ * cause so many logins that all would time out and retry.
  *
- * <p>Invariant: nobody waits here who has watched its node before, nor anybody for ever: silent
- * hosts, which hold a place until their time-out, only slow down the others' start.
+ * <p>Invariant: a reconnecting monitor never waits here, and every wait is bounded. Unresponsive
+ * hosts, which hold a permit until they time out, only slow down startup.
  */
 final class Sluice {
   private static final int PLACES = 16;
@@ -18,15 +18,15 @@ final class Sluice {
   private final Semaphore places = new Semaphore(PLACES);
 
   /**
-   * Waits for a place, for a while.
+   * Waits a limited time for a permit.
    *
-   * @return whether there was one, which is to be given back by {@link #leave}
+   * @return whether it was acquired; if so, the caller must call {@link #leave}
    */
   boolean enter() throws InterruptedException {
     return places.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Takes a place if one is free now; it is to be given back by {@link #leave}. */
+  /** Takes a permit if one is free; if so, the caller must call {@link #leave}. */
   boolean enterNow() {
     return places.tryAcquire();
   }

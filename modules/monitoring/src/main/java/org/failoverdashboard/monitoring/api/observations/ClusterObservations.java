@@ -16,13 +16,12 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this observer knows of all nodes of a cluster, in the inventory's order.
+ * This instance's observations of all nodes of a cluster, in inventory order.
  *
- * @param successor the node that was seen to take the published primary's place, until the next
- *     term; null when none was
- * @param replaced nodes that were a primary before, and by the records are no standby since; an
- *     observer that was started later may never have got an answer of them
- * @param ledElsewhere whether others than this installation decide who the primary is
+ * @param successor the node that has replaced the published primary in this term; null if none has
+ * @param replaced the recorded former primaries that have not rejoined; an instance that started
+ *     later may never have reached them
+ * @param ledElsewhere whether another system or installation manages the cluster's failovers
  */
 public record ClusterObservations(
     Cluster cluster,
@@ -30,10 +29,10 @@ public record ClusterObservations(
     @Nullable NodeId successor,
     Set<NodeId> replaced,
     boolean ledElsewhere) {
-  /** A second to connect and one to sign in: the driver's shortest patience. */
+  /** One second to connect and one to authenticate: the driver's shortest timeouts. */
   private static final Duration SLOWEST_LOOK = Duration.ofSeconds(2);
 
-  /** As long as a sender and its receiver wait for each other by default. */
+  /** The default of {@code wal_sender_timeout} and {@code wal_receiver_timeout}. */
   private static final Duration SLOWEST_END = Duration.ofMinutes(1);
 
   public ClusterObservations {
@@ -41,30 +40,30 @@ public record ClusterObservations(
     replaced = Set.copyOf(replaced);
   }
 
-  /** Nobody was seen to take the published primary's place, and nobody is known to have before. */
+  /** Creates observations with no successor and no former primaries. */
   public ClusterObservations(Cluster cluster, List<NodeObservations> nodes) {
     this(cluster, nodes, null, Set.of(), false);
   }
 
-  /** With the node that was seen to take the published primary's place; null when none does. */
+  /** Returns a copy with the given successor; null for none. */
   public ClusterObservations succeeded(@Nullable NodeId by) {
     return Objects.equals(successor, by)
         ? this
         : new ClusterObservations(cluster, nodes, by, replaced, ledElsewhere);
   }
 
-  /** With those that were primaries before, as the records say. */
+  /** Returns a copy with the given former primaries. */
   public ClusterObservations replacing(Set<NodeId> primaries) {
     return new ClusterObservations(cluster, nodes, successor, primaries, ledElsewhere);
   }
 
-  /** With whether others than this installation decide who the primary is. */
+  /** Returns a copy with a new value of {@link #ledElsewhere}. */
   public ClusterObservations ledByOthers(boolean is) {
     return new ClusterObservations(cluster, nodes, successor, replaced, is);
   }
 
   public Optional<NodeObservations> node(NodeId id) {
-    // No stream: this is asked dozens of times for each diagnosis.
+    // A plain loop, because this runs dozens of times per diagnosis.
     for (NodeObservations seen : nodes) {
       if (seen.node().id().equals(id)) {
         return Optional.of(seen);
@@ -78,7 +77,7 @@ public record ClusterObservations(
     return Optional.ofNullable(cluster.primary()).flatMap(this::node);
   }
 
-  /** Whether each node was looked at, answered or not, since this observer watches the cluster. */
+  /** Whether every node has been probed, successfully or not. */
   public boolean complete() {
     return nodes.stream().allMatch(seen -> seen.latest() != null);
   }
@@ -89,24 +88,24 @@ public record ClusterObservations(
   }
 
   /**
-   * The nodes whose receivers report under that name. PostgreSQL takes no account of case in it
-   * (syncrep.c), and lets several have the same.
+   * Returns the nodes with the given {@code application_name}. PostgreSQL ignores case (syncrep.c)
+   * and allows duplicates.
    */
   public List<NodeObservations> reportingAs(String name) {
     return nodes.stream().filter(seen -> seen.receiverName().equalsIgnoreCase(name)).toList();
   }
 
   /**
-   * Whether a node lists a standby among its receivers, by the name under which that one reports or
-   * is known here. One that somebody else bears as well tells of nobody.
+   * Whether a node lists a standby as a receiver, by application name or node name. A name that
+   * another node also uses does not count.
    */
   public boolean sends(NodeObservations from, NodeObservations to) {
     return lists(from, from.current(), to);
   }
 
   /**
-   * Whether a standby that does not answer any more sent to another until its end. A host that ends
-   * slowly may be lost to us before: whoever heard somebody for longer was fed by another since.
+   * Whether a failed standby was another standby's upstream until it failed. A standby that
+   * received messages long after the failure must have had a different upstream.
    */
   public boolean sentLast(NodeObservations gone, NodeObservations to) {
     return lists(gone, gone.lastKnown().filter(ServerState::inRecovery), to)
@@ -124,7 +123,7 @@ public record ClusterObservations(
             .anyMatch(name -> reportingAs(name).stream().allMatch(to::equals));
   }
 
-  /** What the published primary said last of those that stream from it under a node's name. */
+  /** Returns the published primary's last known WAL senders with the standby's application name. */
   public List<ServerState.Sender> sendersTo(NodeObservations standby) {
     return primary()
         .flatMap(NodeObservations::lastKnown)
@@ -135,7 +134,7 @@ public record ClusterObservations(
         .toList();
   }
 
-  /** The name under which a standby streams, by what all servers said last of their receivers. */
+  /** Returns how many receivers with the standby's application name each node last reported. */
   public SharedName<NodeObservations> nameOf(
       NodeObservations standby, Set<NodeObservations> bearers) {
     String name = standby.receiverName();
@@ -153,12 +152,11 @@ public record ClusterObservations(
   }
 
   /**
-   * What a standby had confirmed when the primary answered last, at least (PostgreSQL manual,
-   * 27.2.4, {@code flush_lsn}); 0/0 when it did not stream then.
+   * Returns a lower bound of the WAL that a standby had confirmed at the primary's last response
+   * (PostgreSQL manual, 27.2.4, {@code flush_lsn}); 0/0 if it was not streaming.
    *
-   * <p>Several may stream under one name, and who of them did is not told. What was confirmed is
-   * asked of each, unless as many others hold it as streamed: then nothing of it is missing, and
-   * one that did not stream has lost nothing.
+   * <p>Standbys that share a name cannot be distinguished. Each is expected to have the confirmed
+   * WAL, unless enough others have it to account for every sender.
    */
   public Lsn confirmedBy(NodeObservations standby) {
     List<ServerState.Sender> senders = sendersTo(standby);
@@ -174,7 +172,7 @@ public record ClusterObservations(
     return holders < senders.size() ? confirmed : Lsn.ZERO;
   }
 
-  /** Whether a standby answers that has the published primary's WAL up to there. */
+  /** Whether the standby responds and has the published primary's WAL up to the position. */
   private boolean holds(NodeObservations standby, Lsn position) {
     ServerState led = primary().flatMap(NodeObservations::lastKnown).orElse(null);
     return led != null
@@ -187,7 +185,7 @@ public record ClusterObservations(
             .isPresent();
   }
 
-  /** What a standby must have held, at least, when it was looked at last. */
+  /** Returns the lowest position that the standby must have reached by its last probe. */
   public Lsn heldBefore(NodeObservations standby) {
     boolean since =
         primary()
@@ -213,7 +211,7 @@ public record ClusterObservations(
     });
   }
 
-  /** After a small write was tried on one of its nodes. */
+  /** Returns a copy with the result of a test write on a node. */
   public ClusterObservations checked(NodeId id, @Nullable WriteCheck check) {
     return each(seen -> seen.node().id().equals(id) ? seen.checked(check) : seen);
   }
@@ -222,8 +220,8 @@ public record ClusterObservations(
   private static final String NO_IDS = "54000";
 
   /**
-   * Whether the primary has no room for new data, or no transaction ID left. Its standbys hold the
-   * same tables: a failover could go back and forth between servers that take no writes.
+   * Whether the primary is out of disk space or transaction IDs. Its standbys hold the same data,
+   * so failovers could alternate between servers that all reject writes.
    */
   public boolean lackRoom() {
     return primary()
@@ -236,12 +234,12 @@ public record ClusterObservations(
         .isPresent();
   }
 
-  /** After somebody saw a standby stream from that address. */
+  /** Returns a copy in which the standby is known to stream from the given address. */
   public ClusterObservations streams(NodeId id, HostPort from, long atNanos) {
     return each(seen -> seen.node().id().equals(id) ? seen.streams(from, atNanos) : seen);
   }
 
-  /** After the history of a node's timeline was read. */
+  /** Returns a copy with a node's timeline history. */
   public ClusterObservations told(NodeId id, TimelineHistory history) {
     return each(seen -> seen.node().id().equals(id) ? seen.told(history) : seen);
   }
@@ -251,7 +249,7 @@ public record ClusterObservations(
         cluster, nodes.stream().map(change).toList(), successor, replaced, ledElsewhere);
   }
 
-  /** Where a node's history parts from the published primary's; empty when nobody knows. */
+  /** Returns where a node's WAL diverges from the published primary's, if it is known to. */
   public Optional<Lineage.Fork> fork(NodeObservations node) {
     return node.lineage()
         .flatMap(theirs ->
@@ -260,9 +258,7 @@ public record ClusterObservations(
                 .flatMap(theirs::partsFrom));
   }
 
-  /**
-   * The way of a primary whose own history cannot be read, should a later timeline come from it.
-   */
+  /** Derives a primary's unreadable history from a later timeline, assumed to descend from it. */
   private static Optional<Lineage> ancestorOf(Lineage later, NodeObservations primary) {
     return primary
         .lastKnown()
@@ -270,7 +266,7 @@ public record ClusterObservations(
         .map(state -> new Lineage(later.history().until(state.timeline()), state.position()));
   }
 
-  /** Under a changed inventory: nodes that stay keep what was seen of them. */
+  /** Returns a copy for a changed inventory. Remaining nodes keep their observations. */
   public ClusterObservations with(Cluster changed) {
     return new ClusterObservations(
         changed,
@@ -287,8 +283,8 @@ public record ClusterObservations(
   }
 
   /**
-   * Whether it was seen as a standby before it was published. Believed a moment longer, that would
-   * say that it follows the old primary, and that one would be published again.
+   * Whether a newly published primary was last observed as a standby. That observation must be
+   * dropped, or the former primary would be published again.
    */
   private boolean wasPromoted(NodeObservations seen, Cluster changed) {
     return changed.term() > cluster.term()
@@ -297,9 +293,9 @@ public record ClusterObservations(
   }
 
   /**
-   * After how long without a newer one an observation is no longer believed: later than the slowest
-   * failing look at a silent host takes, twice. Asked for every node at every probe, and therefore
-   * without {@link Duration#multipliedBy}, which calculates in decimals of any length.
+   * Returns the age at which an observation is stale: more than twice the slowest failing probe.
+   * Avoids {@link Duration#multipliedBy}, which uses BigDecimal, because it runs for every node at
+   * every probe.
    */
   public Duration staleAfter() {
     Policy policy = cluster.policy();

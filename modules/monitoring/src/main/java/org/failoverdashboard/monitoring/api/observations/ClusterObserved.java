@@ -1,7 +1,7 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 /**
- * Fired synchronously as a CDI event after every observation. {@code Supervisors} wakes the
- * cluster's supervisor by it. Observers must return at once: wake somebody, do no I/O.
+ * A CDI event that carries a cluster's observations and diagnosis after every probe. It wakes the
+ * cluster's supervisor. It is fired synchronously, so listeners must not block or do I/O.
  */
 public record ClusterObserved(ClusterObservations observations, Diagnosis diagnosis) {}

@@ -11,55 +11,55 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** What failover asks of monitoring. */
+/** The monitoring operations that the failover module uses. */
 public interface ClusterWatches {
-  /** The newest observations and diagnosis of every watched cluster. */
+  /** Returns the latest observations and diagnosis of every monitored cluster. */
   List<ClusterObserved> all();
 
-  /** The newest observations and diagnosis; empty when the cluster is not watched. */
+  /** Returns the latest observations and diagnosis; empty if the cluster is not monitored. */
   Optional<ClusterObserved> cluster(ClusterId id);
 
   /**
-   * As {@link Diagnosis#commitTime} tells it.
+   * See {@link Diagnosis#commitTime}.
    *
-   * @param nowNanos by the monotonic clock
+   * @param nowNanos the monotonic clock
    */
   default Optional<Duration> commitTime(ClusterId id, long nowNanos) {
     return cluster(id).flatMap(seen -> Diagnosis.commitTime(seen.observations(), nowNanos));
   }
 
-  /** What observations mean now; also of such as are changed, to ask what would be. */
+  /** Diagnoses the given observations, which may be hypothetical, at the current time. */
   Diagnosis diagnosisOf(ClusterObservations seen);
 
   /**
-   * Looks at these nodes now, all at once, over their control connections, and records what was
-   * seen. Returns when every one answered or the timeout has passed.
+   * Probes the nodes in parallel over their control connections and records the results. Returns
+   * when all probes have finished or the timeout has passed.
    */
   void look(ClusterId cluster, Collection<Node> nodes, Duration timeout)
       throws InterruptedException;
 
   /**
-   * Somebody who acted on a standby has just seen it stream from there: it has heard that sender,
-   * whatever the next look at it says.
+   * Records that the caller has just seen the standby streaming from the given address. This makes
+   * it a witness even if the next probe finds it disconnected.
    */
   void streams(ClusterId cluster, NodeId standby, HostPort from);
 
   /**
-   * Somebody who acted on a node has tried a small write there.
+   * Records the result of a test write by the caller.
    *
-   * @param check null once nobody here can tell any more what would come of it
+   * @param check null to clear a result that can no longer be verified
    */
   default void checked(ClusterId cluster, NodeId node, @Nullable WriteCheck check) {}
 
   /**
-   * Whether somebody else acts on the servers of a cluster: then nothing is changed there, not even
-   * to have a standby ask its primary for a sign of life.
+   * Sets whether the cluster is managed externally. If so, monitoring changes nothing on its
+   * servers, not even {@code wal_receiver_timeout}.
    */
   default void leaveAlone(ClusterId cluster, boolean alone) {}
 
-  /** By the records those nodes were a primary before, and are no standby since; and no others. */
+  /** Sets the recorded former primaries that have not rejoined. */
   default void replaced(ClusterId cluster, Set<NodeId> nodes) {}
 
-  /** This observer's name. */
+  /** Returns this instance's name. */
   String observer();
 }

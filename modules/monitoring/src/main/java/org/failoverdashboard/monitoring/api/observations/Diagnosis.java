@@ -8,42 +8,40 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the observations of a cluster mean. Says nothing of what to do.
+ * The health of a cluster, derived from its observations. It does not prescribe an action.
  *
- * @param primary the node it speaks of; null when the cluster has none
- * @param evidence a sentence that says what was seen
+ * @param primary the node that the diagnosis is about; null if there is none
+ * @param evidence the supporting observations, for users
  */
 public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
 
   public enum Kind {
-    /** The primary takes writes and every standby streams. */
+    /** The primary accepts writes, and all standbys are streaming. */
     HEALTHY,
-    /** The primary takes writes; a standby is missing, lagging or disconnected. */
+    /** The primary accepts writes, but a standby is not streaming. */
     DEGRADED,
-    /**
-     * The primary answers, and its commits wait for synchronous standbys that do not confirm them.
-     */
+    /** The primary responds, but its commits are waiting for synchronous standbys. */
     COMMITS_STALLED,
-    /** The primary answers, and writes do not come through for another reason, as of its disk. */
+    /** The primary responds, but writes fail or hang for another reason, such as a disk fault. */
     WRITES_STALLED,
-    /** The primary cannot be used from here, and there is no proof of anything yet. */
+    /** This instance cannot reach the primary, and the failure is not confirmed. */
     PRIMARY_SUSPECTED,
-    /** The primary cannot be used from here, and a standby still streams from it. */
+    /** This instance cannot reach the primary, but a standby is still streaming from it. */
     PRIMARY_UNREACHABLE,
-    /** The primary answers, but takes no connection of ours, or is starting or stopping. */
+    /** The primary responds but rejects monitoring connections, or is starting or stopping. */
     PRIMARY_REJECTING,
-    /** Nobody can use the primary, which its standbys confirm: {@code Diagnoser} says how. */
+    /** The primary is down, and its standbys confirm it. */
     PRIMARY_DEAD,
-    /** The published primary is a standby now, or there never was one. */
+    /** The published primary is in recovery or read-only, or none is published. */
     NO_PRIMARY,
     /** It has no primary of its own: all nodes are standbys of a server outside the cluster. */
     FOLLOWING,
-    /** Two nodes take writes. */
+    /** More than one node accepts writes. */
     TWO_PRIMARIES,
-    /** Too little was seen to say anything. */
+    /** There are too few recent observations. */
     UNKNOWN;
 
-    /** True when the primary itself answers, whether or not it takes connections and writes. */
+    /** Whether the primary responds, even if it rejects connections or writes. */
     public boolean primaryAnswers() {
       return switch (this) {
         case HEALTHY, DEGRADED, COMMITS_STALLED, WRITES_STALLED, PRIMARY_REJECTING -> true;
@@ -58,7 +56,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
       };
     }
 
-    /** True when the primary takes writes, and they come through. */
+    /** Whether the primary accepts and completes writes. */
     public boolean takesWrites() {
       return switch (this) {
         case HEALTHY, DEGRADED -> true;
@@ -76,7 +74,7 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
       };
     }
 
-    /** True when the observer that says so cannot use the primary, whatever the reason. */
+    /** Whether the instance cannot reach the primary, for any reason. */
     public boolean lost() {
       return switch (this) {
         case PRIMARY_SUSPECTED, PRIMARY_UNREACHABLE, PRIMARY_DEAD -> true;
@@ -95,17 +93,17 @@ public record Diagnosis(Kind kind, @Nullable NodeId primary, String evidence) {
   }
 
   /**
-   * What observations of any time mean, by the limits of the policy that stands with the cluster.
+   * Diagnoses current or stored observations, using the limits in their cluster's policy.
    *
-   * @param nowNanos the monotonic clock of the observer whose observations these are
+   * @param nowNanos the monotonic clock of the instance that made the observations
    */
   public static Diagnosis of(ClusterObservations seen, long nowNanos) {
     return Diagnoser.diagnose(seen, nowNanos);
   }
 
   /**
-   * How long the last small write took the primary to commit, without the way there; at least the
-   * policy's limit for one that has not ended. Empty when none was tried lately.
+   * Returns the commit time of the last test write, excluding network time, or the policy's stall
+   * limit if it has not finished. Empty if there was no recent test write.
    *
    * @param nowNanos as in {@link #of}
    */

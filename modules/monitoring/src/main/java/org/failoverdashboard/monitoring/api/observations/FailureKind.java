@@ -1,42 +1,43 @@
 package org.failoverdashboard.monitoring.api.observations;
 
 /**
- * How a node could not be used, from the socket or the SQLSTATE (PostgreSQL manual, appendix A).
- * {@link Meaning} is what failover may conclude from it.
+ * The reason that a probe failed, derived from the socket error or SQLSTATE (PostgreSQL manual,
+ * appendix A). Its {@link Meaning} says what a diagnosis may conclude.
  */
 public enum FailureKind {
-  /** The open connection ended; whether the server can still be used, a fresh connect will tell. */
-  CONNECTION_LOST(Meaning.UNKNOWN, "the connection ended"),
-  /** The host answered that nothing listens there. */
+  /** An established connection was lost. The next connection attempt shows why. */
+  CONNECTION_LOST(Meaning.UNKNOWN, "dropped the connection"),
+  /** The TCP connection was refused. */
   REFUSED(Meaning.DEAD_AT_ONCE, "refuses connections"),
   /** The connection was closed or reset, and a fresh one as well. */
   RESET(Meaning.DEAD_AT_ONCE, "closes every connection"),
-  /** No answer in time; the host may be gone or the network silent. */
-  TIMED_OUT(Meaning.DEAD_AFTER_SILENCE, "gives no answer"),
+  /** The probe timed out. The host or the network may be down. */
+  TIMED_OUT(Meaning.DEAD_AFTER_SILENCE, "is not responding"),
   /** No route to the host or network; says more about the network than about the server. */
-  UNROUTABLE(Meaning.DEAD_AFTER_SILENCE, "cannot be routed to"),
+  UNROUTABLE(Meaning.DEAD_AFTER_SILENCE, "has no network route"),
   /** SQLSTATE 57P03: starting up, or in crash recovery. */
   STARTING_UP(Meaning.ALIVE, "is starting up or in crash recovery"),
-  /** SQLSTATE 57P03 in another language: only the words tell which. */
+  /** SQLSTATE 57P03 with a translated message, so startup and shutdown cannot be distinguished. */
   STARTING_OR_STOPPING(Meaning.ALIVE, "is starting up or shutting down"),
   /** SQLSTATE 57P01, 57P02 or 57P03 while it stops. */
   SHUTTING_DOWN(Meaning.ALIVE, "is shutting down"),
   /** SQLSTATE 53300: all connection slots are taken. */
-  TOO_MANY_CONNECTIONS(Meaning.ALIVE, "has no connection slot left"),
+  TOO_MANY_CONNECTIONS(Meaning.ALIVE, "has no free connection slots"),
   /** SQLSTATE class 28: wrong password, or no entry in pg_hba.conf. */
-  AUTHENTICATION(Meaning.ALIVE, "rejects our user or password"),
-  /** Something listens there, and its password is not to be had here: it may be well. */
-  NO_PASSWORD(Meaning.UNKNOWN, "is not asked, since its password cannot be had here"),
-  /** The host name does not resolve: containers' names go with them. */
+  AUTHENTICATION(Meaning.ALIVE, "rejects the monitoring role's login"),
+  /** The port is open, but this instance lacks the password. The server may be healthy. */
+  NO_PASSWORD(
+      Meaning.UNKNOWN, "cannot be probed because its password is unavailable on this instance"),
+  /** The host name does not resolve, as happens when a container is removed. */
   UNRESOLVED(Meaning.DEAD_AFTER_SILENCE, "has a host name that does not resolve"),
-  /** Something answers there that does not speak PostgreSQL's protocol. */
-  NOT_POSTGRESQL(Meaning.UNKNOWN, "does not speak PostgreSQL's protocol"),
-  /** No certificate that counts, where one is asked for: it may be anybody who answers there. */
-  UNTRUSTED(Meaning.UNKNOWN, "shows no certificate that counts"),
-  /** Any other error of the server: it is there, and something is wrong. */
-  ERROR(Meaning.ALIVE, "answers with an error");
+  /** The service on the port is not PostgreSQL. */
+  NOT_POSTGRESQL(Meaning.UNKNOWN, "does not speak the PostgreSQL protocol"),
+  /** Certificate verification failed, so the server's identity is unknown. */
+  UNTRUSTED(Meaning.UNKNOWN, "has no trusted TLS certificate"),
+  /** Any other server error. The server is running. */
+  ERROR(Meaning.ALIVE, "responds with an error");
 
-  /** What may be concluded about the server's life. */
+  /** What a failure implies about whether the server is running. */
   public enum Meaning {
     ALIVE,
     DEAD_AT_ONCE,
@@ -52,7 +53,7 @@ public enum FailureKind {
     this.words = words;
   }
 
-  /** What the node does, to follow its name: {@code refuses connections}. */
+  /** Returns a phrase to follow the node's name, such as {@code refuses connections}. */
   public String words() {
     return words;
   }

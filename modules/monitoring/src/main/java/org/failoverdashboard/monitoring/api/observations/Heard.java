@@ -6,17 +6,16 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last message of the stream that reached a standby.
+ * The last replication message that a standby received.
  *
- * @param atNanos when, by the monotonic clock of the observer whom the standby told; never earlier
- *     than it was, so that silence is never overstated: what the standby's own clock says of a
- *     message's age is believed only as far as the message came since the look before, since that
- *     clock may jump
- * @param from the address the standby streams from; null when it does not say
+ * @param atNanos when it arrived, on this instance's monotonic clock. Never earlier than the true
+ *     time, so that an outage is not overstated: the standby's clock may jump, so a new message's
+ *     age is capped at the time since the previous probe
+ * @param from the standby's upstream address; null if it is not reported
  */
 public record Heard(long atNanos, @Nullable HostPort from) {
 
-  /** What the standby heard, from what it says of its receiver; empty when it has none. */
+  /** Extracts the last message from a probe; empty without a WAL receiver or a new message. */
   static Optional<Heard> in(Observation observation, @Nullable Observation before) {
     return observation.answer().flatMap(state -> in(observation, state, before));
   }

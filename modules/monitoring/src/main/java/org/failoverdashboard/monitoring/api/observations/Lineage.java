@@ -5,22 +5,22 @@ import org.failoverdashboard.monitoring.api.observations.TimelineHistory.Ended;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
- * The way a server's WAL came to where it stands.
+ * A server's timeline history and WAL position, used to detect divergence.
  *
- * @param position the end of the last whole record that it holds, on the history's own timeline
+ * @param position the end of its last complete WAL record on its current timeline
  */
 public record Lineage(TimelineHistory history, Lsn position) {
 
   /**
-   * Where two ways part: up to there both hold the same.
+   * The point up to which two servers have the same WAL.
    *
-   * @param timeline the last one they share
+   * @param timeline the last timeline that they share
    */
   public record Fork(int timeline, Lsn at) {}
 
   /**
-   * Where this way and another part; empty when one only goes further than the other. Two ways that
-   * were left for timelines of one number at one position look alike, and are taken for one.
+   * Returns where two lineages diverge; empty if one is a prefix of the other. Timelines with the
+   * same number and switch point cannot be distinguished and are treated as one.
    */
   public Optional<Fork> partsFrom(Lineage other) {
     for (int i = 0; ; i++) {
@@ -40,7 +40,7 @@ public record Lineage(TimelineHistory history, Lsn position) {
     }
   }
 
-  /** One of them stands on this timeline still: it parts only beyond where the other left it. */
+  /** A server still on this timeline has diverged only if it is past the other's switch point. */
   private Optional<Fork> partsOnLast(int i, Lineage other) {
     if (endsAt(i) && other.endsAt(i)) {
       return Optional.empty();

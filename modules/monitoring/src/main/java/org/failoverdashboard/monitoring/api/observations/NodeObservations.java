@@ -11,23 +11,22 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this observer knows of one node.
+ * This instance's accumulated observations of one node. Times are on the monotonic clock.
  *
- * @param latest the newest observation; null before the first
- * @param lastAnswer the newest in which the node answered; null when it never did
- * @param unusableSinceNanos when the node stopped being usable, by the monotonic clock: the begin
- *     of the first look that failed after the last answer; null while it answers
- * @param lastHeard the last message that reached it as a standby; null when none is known
- * @param lastStreamingNanos when it was last seen streaming as a standby, by the monotonic clock;
- *     null when it never was
- * @param writes what is known of the writes of a primary
- * @param rejectedNanos when it last answered with an error since it stopped being usable, by the
- *     monotonic clock: it was there then; null when it did not
- * @param history of the timeline it was last seen on; null when it is not known
- * @param rise how it came to take writes; null while it is a standby, or never answered
- * @param streamingSinceNanos since when it streamed from the same address whenever it was looked
- *     at, until {@code lastStreamingNanos}; null when it never did, or nobody knows
- * @param comeback its last one; null when it has answered ever since it was first seen
+ * @param latest the latest observation; null before the first
+ * @param lastAnswer the latest successful observation; null if there is none
+ * @param unusableSinceNanos the start of the first failed probe since the last response; null while
+ *     it responds
+ * @param lastHeard the last replication message that it received; null if unknown
+ * @param lastStreamingNanos when it was last seen streaming; null if never
+ * @param writes the write status of a primary
+ * @param rejectedNanos when it last returned an error during this outage, which shows that it was
+ *     running; null if it has not
+ * @param history the history of its last observed timeline; null if unknown
+ * @param rise how it left recovery; null if it is a standby or has never responded
+ * @param streamingSinceNanos since when every probe up to {@code lastStreamingNanos} found it
+ *     streaming from the same address; null if unknown
+ * @param comeback its last return from an outage; null if it has had none
  */
 public record NodeObservations(
     Node node,
@@ -44,15 +43,16 @@ public record NodeObservations(
     @Nullable Comeback comeback) {
 
   /**
-   * A server out of recovery, and what this observer saw of its way there.
+   * What this instance observed of a server's promotion.
    *
-   * @param standby what it last said in recovery, should the same postmaster still run: as long as
-   *     it does, nobody gave it other data; null when that is not known
-   * @param wasStandby whether it was seen as a standby until then, however often it started since
-   * @param sinceNanos when it was first seen out of recovery, by the monotonic clock
-   * @param beside the published primary was seen taking writes since then
-   * @param apart the published primary went on beside it: it was promoted for another purpose, as a
-   *     restored backup or a copy to test with is, and lacks what that one wrote since
+   * @param standby its last state in recovery, provided that it has not restarted, so that its data
+   *     cannot have been replaced; otherwise null
+   * @param wasStandby whether it was observed as a standby until the promotion, regardless of later
+   *     restarts
+   * @param sinceNanos when it was first seen out of recovery, on the monotonic clock
+   * @param beside whether the published primary has been seen accepting writes since
+   * @param apart whether the published primary kept running through the promotion, as with a
+   *     restored backup or a test copy, which lacks the primary's later writes
    */
   public record Rise(
       @Nullable ServerState standby,
@@ -62,20 +62,20 @@ public record NodeObservations(
       boolean apart) {}
 
   /**
-   * It answers again after a break.
+   * A node's return from an outage.
    *
-   * @param sinceNanos since when, by the monotonic clock
-   * @param beforeNanos when it answered last before the first break of those that followed one
-   *     another so soon that its standbys may not have come back in between
+   * @param sinceNanos when it responded again, on the monotonic clock
+   * @param beforeNanos its last response before a series of outages too close together for its
+   *     standbys to reconnect
    */
   public record Comeback(long sinceNanos, long beforeNanos) {
-    /** A standby whose receiver has ended tries again after 5 s, by default. */
+    /** Allows for a standby's reconnect interval, which is 5 s by default. */
     private static final Duration RECONNECTING = Duration.ofSeconds(10);
 
-    /** Breaks that go on for longer are those of a bad link: its standbys had time enough. */
+    /** A longer series of outages indicates a bad link; the standbys had time to reconnect. */
     private static final Duration LONGEST = Duration.ofSeconds(30);
 
-    /** Whether its standbys may not have come back by then. */
+    /** Whether its standbys may not have reconnected by the given time. */
     public boolean isRecent(long nanos) {
       return nanos - sinceNanos < RECONNECTING.toNanos();
     }
@@ -86,34 +86,34 @@ public record NodeObservations(
         node, null, null, null, null, null, Writes.UNKNOWN, null, null, null, null, null);
   }
 
-  /** True when the newest look shows that it takes writes. */
+  /** Whether the latest probe shows that the node accepts writes. */
   public boolean takesWrites() {
     return current().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
-  /** The state of the server, only if its newest observation is an answer. */
+  /** Returns the server's state if the latest probe succeeded. */
   public Optional<ServerState> current() {
     return latest == null ? Optional.empty() : latest.answer();
   }
 
-  /** The last state the server ever told. */
+  /** Returns the state from the last successful probe. */
   public Optional<ServerState> lastKnown() {
     return lastAnswer == null ? Optional.empty() : lastAnswer.answer();
   }
 
-  /** How the newest observation failed; empty when it is an answer or there is none. */
+  /** Returns the failure of the latest probe, if it failed. */
   public Optional<ProbeResult.Failed> failure() {
     return latest != null && latest.result() instanceof ProbeResult.Failed failed
         ? Optional.of(failed)
         : Optional.empty();
   }
 
-  /** True when the newest look began at or after that moment and was answered. */
+  /** Whether the latest probe succeeded and started at or after the given time. */
   public boolean answeredSince(long nanos) {
     return lastAnswer != null && lastAnswer == latest && lastAnswer.atNanos() - nanos >= 0;
   }
 
-  /** True when the newest observation is so old that it should have been replaced long ago. */
+  /** Whether the latest observation is older than the limit. */
   public boolean stale(Duration limit, long nowNanos) {
     return latest != null && nowNanos - latest.atNanos() > limit.toNanos();
   }
@@ -122,7 +122,7 @@ public record NodeObservations(
     return unusableSinceNanos == null ? OptionalLong.empty() : OptionalLong.of(unusableSinceNanos);
   }
 
-  /** True when a message of the stream reached this standby at or after that moment. */
+  /** Whether this standby received a replication message at or after the given time. */
   public boolean heardSince(long nanos) {
     return lastHeard != null && lastHeard.atNanos() - nanos >= 0;
   }
@@ -162,7 +162,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** As if the node had gone at that moment: what it said before is still known. */
+  /** Returns a copy in which the node failed at the given time. Its last state is kept. */
   public NodeObservations lost(long atNanos) {
     return new NodeObservations(
         node,
@@ -179,7 +179,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** With the newest answer out of date: the next one says how it is. */
+  /** Returns a copy whose current state is unknown until the next probe. */
   NodeObservations awaited() {
     return new NodeObservations(
         node,
@@ -196,7 +196,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** After the published primary was seen taking writes. */
+  /** Returns a copy that records that the published primary was seen accepting writes. */
   NodeObservations beside(Observation primary) {
     if (rise == null) {
       return this;
@@ -221,7 +221,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** An old primary that comes back was started after its successor's promotion. */
+  /** False for a returning former primary, which started after its successor was promoted. */
   private boolean wasPromotedInTheLifeOf(Observation primary) {
     return promotedAt().isPresent()
         && primary
@@ -232,8 +232,8 @@ public record NodeObservations(
   }
 
   /**
-   * When its present timeline began, by this observer's clock; empty for the first, and where its
-   * history is not known.
+   * Returns when the current timeline began, on this instance's clock; empty for the first timeline
+   * or an unknown history.
    */
   Optional<Instant> promotedAt() {
     Instant since = lineage().map(way -> way.history().since()).orElse(null);
@@ -242,7 +242,7 @@ public record NodeObservations(
         : Optional.of(lastAnswer.here(since));
   }
 
-  /** After the node's place in the inventory changed. */
+  /** Returns a copy with a changed inventory entry. */
   public NodeObservations with(Node changed) {
     return new NodeObservations(
         changed,
@@ -294,7 +294,7 @@ public record NodeObservations(
     return alive ? Long.valueOf(observation.atNanos()) : rejectedNanos;
   }
 
-  /** True when it answered with an error at or after that moment, and not at all since. */
+  /** Whether it returned an error at or after the given time, with no successful probe since. */
   public boolean rejectedSince(long nanos) {
     return rejectedNanos != null && rejectedNanos - nanos >= 0;
   }
@@ -330,19 +330,19 @@ public record NodeObservations(
         .orElse(null);
   }
 
-  /** True when it was streaming at that moment, from one and the same address. */
+  /** Whether its last uninterrupted period of streaming includes the given time. */
   public boolean streamedAt(long nanos) {
     return streamingSinceNanos != null && streamingSinceNanos - nanos <= 0 && streamedSince(nanos);
   }
 
-  /** The furthest that it ever said it holds on its timeline; 0/0 of one that is no standby. */
+  /**
+   * Returns the highest position that it has reported on its timeline; 0/0 unless it is a standby.
+   */
   public Lsn held() {
     return lastKnown().map(ServerState::recovery).map(Recovery::held).orElse(Lsn.ZERO);
   }
 
-  /**
-   * The name under which its receiver reports to a primary; the inventory's where it does not tell.
-   */
+  /** Returns its {@code application_name}, or its inventory name if that is unknown. */
   public String receiverName() {
     return lastKnown().map(ServerState::receiverName).orElse(node.name());
   }
@@ -352,7 +352,7 @@ public record NodeObservations(
     return lastStreamingNanos != null && lastStreamingNanos - nanos >= 0;
   }
 
-  /** After somebody saw it stream from that address. */
+  /** Returns a copy in which the node is known to stream from the given address. */
   NodeObservations streams(HostPort from, long atNanos) {
     return new NodeObservations(
         node,
@@ -369,7 +369,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** After another small write was tried on it. */
+  /** Returns a copy with the result of a test write. */
   NodeObservations checked(@Nullable WriteCheck check) {
     return new NodeObservations(
         node,
@@ -386,7 +386,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** After the history of its timeline was read. */
+  /** Returns a copy with the given timeline history. */
   NodeObservations told(TimelineHistory read) {
     return new NodeObservations(
         node,
@@ -403,7 +403,7 @@ public record NodeObservations(
         comeback);
   }
 
-  /** The way it came to where it was last seen; empty while its history is not known. */
+  /** Returns its lineage as last observed; empty while its timeline history is unknown. */
   public Optional<Lineage> lineage() {
     return lastKnown()
         .filter(state -> history != null && history.timeline() == state.timeline())
@@ -411,9 +411,8 @@ public record NodeObservations(
   }
 
   /**
-   * A standby may hold the begin of a record that nobody else has whole: a timeline that was begun
-   * before it is no other way, since PostgreSQL goes by what was replayed (xlogrecovery.c, {@code
-   * rescanLatestTimeLine}).
+   * Ignores a partial last record. A timeline that starts before it is no divergence, because
+   * PostgreSQL compares the replay position (xlogrecovery.c, {@code rescanLatestTimeLine}).
    */
   private static Lsn end(ServerState state) {
     return state.inRecovery() && state.position().bytesAheadOf(state.replayed()) < Recovery.PAGE

@@ -6,37 +6,37 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * What one observer saw of one node at one instant.
+ * The timestamped result of one probe of one node.
  *
- * @param observer the name of the running instance that looked
- * @param at when, by the observer's wall clock; for display only
- * @param atNanos when the look began, or the connection ended, by the observer's monotonic clock:
- *     whatever the answer says was true at this moment or later
- * @param result what it saw
+ * @param observer the name of the instance that probed
+ * @param at the time on that instance's wall clock
+ * @param atNanos when the probe started or the connection was lost, on the monotonic clock; the
+ *     result was true at this time or later
+ * @param result the server's state or the failure
  */
 public record Observation(
     NodeId node, String observer, Instant at, long atNanos, ProbeResult result) {
 
-  /** The server's state; empty when it did not answer. */
+  /** Returns the server's state; empty if the probe failed. */
   public Optional<ServerState> answer() {
     return result instanceof ProbeResult.Answered answered
         ? Optional.of(answered.state())
         : Optional.empty();
   }
 
-  /** When it was over, by the same clock: whatever the answer says was true before. */
+  /** Returns when the probe finished, on the monotonic clock. */
   long endNanos() {
     return atNanos + answer().map(state -> state.roundTrip().toNanos()).orElse(0L);
   }
 
-  /** A moment of the server's clock by this observer's, set right by what it showed then. */
+  /** Converts a server time to this instance's clock, using the offset at this probe. */
   Instant here(Instant moment) {
     return answer()
         .map(state -> moment.plus(Duration.between(state.serverClock(), at)))
         .orElse(moment);
   }
 
-  /** A copy with another answer. */
+  /** Returns a copy with the given state. */
   Observation answering(ServerState state) {
     return new Observation(node, observer, at, atNanos, new ProbeResult.Answered(state));
   }

@@ -1,15 +1,15 @@
 package org.failoverdashboard.monitoring.api.observations;
 
-/** What came of one look at a node. */
+/** The result of probing a node: its state or a failure. */
 public sealed interface ProbeResult {
 
   /** The server answered. */
   record Answered(ServerState state) implements ProbeResult {}
 
   /**
-   * The server could not be used.
+   * The probe failed.
    *
-   * @param detail the driver's message, for people; holds no secret
+   * @param detail the error message for users; contains no secrets
    */
   record Failed(FailureKind kind, String detail) implements ProbeResult {}
 }

@@ -6,64 +6,61 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a standby's recovery has come, and what holds it up.
+ * The progress of WAL replay on a standby, and what is delaying it.
  *
- * <p>{@code pg_last_wal_receive_lsn()} is null until the standby has begun to stream in this life
- * of the server, and it begins only after it has replayed all WAL on its disk (PostgreSQL's
- * xlogrecovery.c, {@code WaitForWALToBecomeAvailable}; manual, 26.2.2). Until then it shows less
- * than it has flushed and confirmed.
+ * <p>After a start, {@code pg_last_wal_receive_lsn()} is null until the standby has replayed all
+ * local WAL and begun to stream (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable};
+ * manual, 26.2.2). Until then it reports less WAL than it has flushed and confirmed.
  *
- * @param complete it has come to the end of the WAL on its disk in this life of the server: only
- *     then is its position the end of what it holds
- * @param held the end of the last record that it ever said it holds on its timeline
- * @param heldUpBy what would keep it in recovery after it was promoted, a clause; null when nothing
- *     is known to
+ * @param complete whether it has reached the end of its local WAL since it started
+ * @param held the end of the last record that it has ever reported on its timeline
+ * @param heldUpBy a clause that says what would delay its promotion; null if nothing is known
  */
 public record Recovery(boolean complete, Lsn held, @Nullable String heldUpBy) {
-  /** What a process waits for, by {@code pg_stat_get_activity}. */
+  /** SQL for a process's wait event in {@code pg_stat_get_activity}. */
   public static final String WAITS_FOR = "coalesce(wait_event_type || '/' || wait_event, '')";
 
   /**
-   * What its startup process waits for, as {@code type/event}; empty while it waits for nothing, or
-   * for a command in versions before 15; null for whoever is no member of {@code pg_monitor}.
+   * SQL for the startup process's wait event, as {@code type/event}. The value is empty if it is
+   * not waiting, or waits for a command before version 15, and null without {@code pg_monitor}.
    */
   public static final String STARTUP =
       "(select %s from pg_stat_get_activity(null) where backend_type = 'startup')"
           .formatted(WAITS_FOR);
 
-  /** The command that fetches WAL from the archive runs; said by versions from 15 on. */
+  /** The wait event of {@code restore_command}, since PostgreSQL 15. */
   public static final String RESTORING = "IPC/RestoreCommand";
 
-  /** The command runs that has to end before a promoted server takes writes; from 15 on. */
+  /** The wait event of {@code recovery_end_command}, since PostgreSQL 15. */
   private static final String ENDING = "IPC/RecoveryEndCommand";
 
-  /**
-   * It waits for sessions that stand in the way of what is to be replayed (PostgreSQL's standby.c);
-   * a regular expression in SQL as well.
-   */
+  /** Matches the wait events of recovery conflicts (PostgreSQL's standby.c), in Java and in SQL. */
   public static final String CONFLICT = "^(IPC/RecoveryConflict|Lock/|Buffer)";
 
-  /** What then holds it up. */
+  /**
+   * The {@link #heldUpBy} value for a recovery conflict. This text and {@link #BY_DELAY} are
+   * compared with stored snapshots, so they must not change.
+   */
   public static final String BY_SESSIONS = "sessions of clients hold its replay up";
 
   private static final String BY_DELAY = "its replay is delayed by ";
 
   private static final Pattern IN_CONFLICT = Pattern.compile(CONFLICT);
 
-  /** Waits for more WAL than there is, in all versions from 13 on. */
+  /** The wait events of a standby that has replayed all available WAL, since PostgreSQL 13. */
   private static final Set<String> AT_THE_END =
       Set.of("RecoveryWalStream", "RecoveryRetrieveRetryInterval");
 
   /** In bytes, {@code XLOG_BLCKSZ}. */
   static final int PAGE = 8192;
 
-  /** In bytes: what takes several seconds to replay. */
+  /** A backlog, in bytes, that takes several seconds to replay. */
   private static final long MUCH = 256L << 20;
 
   /**
-   * @param received {@code pg_last_wal_receive_lsn()}; null while it has received nothing
-   * @param startup what {@link #STARTUP} answered; null where it was not asked
-   * @param delay {@code recovery_min_apply_delay}, as {@code show} has it
+   * @param received {@code pg_last_wal_receive_lsn()}; null if nothing was received yet
+   * @param startup the value of {@link #STARTUP}; null if it was not queried
+   * @param delay {@code recovery_min_apply_delay}, as {@code SHOW} prints it
    */
   public static Recovery of(
       @Nullable Lsn received, Lsn replayed, @Nullable String startup, @Nullable String delay) {
@@ -78,10 +75,10 @@ public record Recovery(boolean complete, Lsn held, @Nullable String heldUpBy) {
   }
 
   /**
-   * The end of the last record that a standby is sure to have whole. WAL is sent up to the end of a
-   * record, or to that of a page, where a record may go on (PostgreSQL's walsender.c, {@code
-   * XLogSendPhysical}, and xlog.c, {@code XLogBackgroundFlush}): its begin is worth nothing, and is
-   * forgotten when the server starts anew.
+   * Returns the end of the last record that a standby is certain to have in full. WAL is sent up to
+   * a record or page boundary (PostgreSQL's walsender.c, {@code XLogSendPhysical}, and xlog.c,
+   * {@code XLogBackgroundFlush}). A page boundary may split a record, whose first part is discarded
+   * on restart.
    */
   static Lsn lastRecord(Lsn flushed, Lsn replayed) {
     return flushed.bytes() % PAGE == 0 ? replayed : flushed.max(replayed);
@@ -104,15 +101,15 @@ public record Recovery(boolean complete, Lsn held, @Nullable String heldUpBy) {
   }
 
   /**
-   * Whether what holds it up is {@code recovery_min_apply_delay}.
+   * Whether the cause of the delay is {@code recovery_min_apply_delay}.
    *
-   * @param heldUpBy as {@link #heldUpBy} has it
+   * @param heldUpBy a value of {@link #heldUpBy}
    */
   public static boolean isDelay(@Nullable String heldUpBy) {
     return heldUpBy != null && heldUpBy.startsWith(BY_DELAY);
   }
 
-  /** Given that the server once held that much of the same timeline. */
+  /** Returns a copy that includes a position reached earlier on the same timeline. */
   Recovery having(Lsn before) {
     return new Recovery(complete, held.max(before), heldUpBy);
   }

@@ -10,38 +10,34 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server says of itself in one round trip.
+ * The role, WAL position and replication settings of a PostgreSQL server, read by one probe.
  *
  * @param inRecovery {@code pg_is_in_recovery()}: true on a standby
- * @param timeline of a primary the one it writes, of a standby the one it replays
- * @param position on a primary {@code pg_current_wal_lsn()}; on a standby the end of what it has
- *     received and flushed or replayed, whichever is later
+ * @param timeline the timeline that it writes or replays
+ * @param position on a primary {@code pg_current_wal_lsn()}; on a standby the later of its flush
+ *     and replay positions
  * @param replayed on a standby {@code pg_last_wal_replay_lsn()}; on a primary its position
- * @param receiver the standby's WAL receiver; null when none runs or on a primary
+ * @param receiver the WAL receiver; null if none is running
  * @param senders one for each standby that streams from this server
- * @param readOnly {@code default_transaction_read_only} is on, and for everybody: nothing writes
- *     unless it insists
- * @param synchronousStandbyNames the setting as it stands; empty when commits wait for nobody
- * @param synchronousCommit the setting {@code synchronous_commit} as it stands for a new session;
- *     {@link ServerSettings#UNREAD} where that cannot be read
- * @param replayPaused replay was paused on this standby
- * @param hasUpstream false on a standby whose {@code primary_conninfo} is empty: it was cut, and is
- *     not meant to receive anything; true wherever that cannot be read
- * @param systemIdentifier tells copies of one database from strangers
+ * @param readOnly whether {@code default_transaction_read_only} is on for all roles; a session can
+ *     still override it
+ * @param synchronousStandbyNames the setting; empty for asynchronous replication
+ * @param synchronousCommit {@code synchronous_commit} for a new session; {@link
+ *     ServerSettings#UNREAD} if it cannot be read
+ * @param replayPaused whether WAL replay is paused
+ * @param hasUpstream false on a detached standby, whose {@code primary_conninfo} is empty; true if
+ *     that cannot be read
+ * @param systemIdentifier shared by all physical copies of a database cluster
  * @param versionNumber {@code server_version_num}, such as 180006
- * @param serverClock the server's wall clock when it answered
+ * @param serverClock the server's wall clock at the probe
  * @param startedAt when the postmaster started
- * @param roundTrip how long the answer took
- * @param receiverName the name under which its WAL receiver reports to a primary, which {@code
- *     synchronous_standby_names} and {@code pg_stat_replication} know it by; null where it does not
- *     tell
- * @param recovery of a standby; null on a primary
- * @param exempt of a primary whose commits do not wait for a standby's disk, whatever {@code
- *     synchronousCommit} is: roles, databases and subscriptions as {@code ALTER} names them; null
- *     where that was not asked
- * @param waitsSince of a primary from where on its commits wait as they do now, as long as too few
- *     standbys have confirmed all from before: that may have been acknowledged without them. Null
- *     where they have
+ * @param roundTrip the duration of the probe
+ * @param receiverName the {@code application_name} of its WAL receiver; null if unknown
+ * @param recovery the replay progress; null on a primary
+ * @param exempt the roles, databases and subscriptions whose commits do not wait for a standby to
+ *     flush, named as in {@code ALTER}; null if not queried
+ * @param waitsSince the position at which a primary's current synchronous settings were first seen;
+ *     earlier commits may be on no standby. Null once enough standbys have confirmed it
  */
 public record ServerState(
     boolean inRecovery,
@@ -72,14 +68,14 @@ public record ServerState(
     senders = List.copyOf(senders);
   }
 
-  /** The receivers whose word a commit of this primary counts now. */
+  /** Returns the senders of the synchronous standbys that are streaming. */
   public List<Sender> confirming() {
     return senders.stream()
         .filter(sender -> sender.synchronous() && sender.state().equals("streaming"))
         .toList();
   }
 
-  /** True of a primary whose commits wait for more standbys than stream from it. */
+  /** Whether this is a primary with fewer streaming synchronous standbys than its commits need. */
   public boolean commitsLackStandbys() {
     return !inRecovery
         && WAITS.contains(synchronousCommit)
@@ -87,12 +83,12 @@ public record ServerState(
   }
 
   /**
-   * This state, completed by what the server said before.
+   * Completes this state from the previous one.
    *
-   * <p>A standby without a receiver may tell the timeline of its last restart point only: as long
-   * as it runs it never goes back to an earlier one. What it held once it still holds, unless it
-   * follows a later timeline since. And where nothing is to be received, or by what a service file
-   * says, no setting tells under which name it would be.
+   * <p>A standby without a WAL receiver may report only the timeline of its last restartpoint,
+   * although a running server never returns to an earlier timeline. Its highest position is kept
+   * unless it follows a later timeline. Its application name is kept when no setting reveals it, as
+   * when it is detached or uses a service file.
    */
   ServerState after(ServerState before) {
     boolean sameLife = inRecovery && before.startedAt.equals(startedAt);
@@ -111,7 +107,7 @@ public record ServerState(
         waitsSince(before));
   }
 
-  /** This state as a server's first: its commits may wait only since a moment. */
+  /** Marks this as the first known state, whose synchronous settings may have just changed. */
   ServerState first() {
     return with(timeline, receiverName, recovery, exempt, waitsSince(null));
   }
@@ -146,11 +142,11 @@ public record ServerState(
   }
 
   /**
-   * A standby that is named while it still catches up lacks what was acknowledged until then; it is
-   * counted once it streams (PostgreSQL manual, 26.2.8.4 "Planning for High Availability"). While
-   * the server stands fenced nothing is acknowledged, so that no time is lost by it.
+   * A standby that is made synchronous while catching up lacks earlier commits until it is
+   * streaming (PostgreSQL manual, 26.2.8.4). Fencing does not count as a change of settings,
+   * because a fenced server acknowledges nothing.
    *
-   * @param before null where it was never seen
+   * @param before null if there is no previous state
    */
   private @Nullable Lsn waitsSince(@Nullable ServerState before) {
     if (inRecovery) {
@@ -178,13 +174,13 @@ public record ServerState(
   /**
    * A row of {@code pg_stat_wal_receiver} (PostgreSQL manual, 27.2.6).
    *
-   * @param status {@code streaming}, {@code waiting}, ..., or {@link #CONNECTING} for a receiver
-   *     that has not come so far that PostgreSQL shows it
-   * @param host where it streams from
+   * @param status {@code streaming}, {@code waiting} and so on, or {@link #CONNECTING} if the view
+   *     does not show the receiver yet
+   * @param host the upstream host
    * @param timeline {@code received_tli}
-   * @param lastMessageAge how long ago the last message came from the sender; null before the first
-   * @param lastMessageAt the moment of that message by the server's own clock, which tells only
-   *     whether there was a newer one: clocks jump
+   * @param lastMessageAge the age of the last message from the sender; null before the first
+   * @param lastMessageAt the server's time of that message; used only to detect a newer one,
+   *     because clocks can jump
    */
   public record Receiver(
       String status,
@@ -194,15 +190,15 @@ public record ServerState(
       @Nullable Duration lastMessageAge,
       @Nullable Instant lastMessageAt) {
     /**
-     * SQL for the name under which it streams, from its {@code conninfo} in {@code
-     * pg_stat_wal_receiver}. As it connects, that is what is in force, a service's options too,
-     * each after a blank and without quotes (libpqwalreceiver.c, {@code libpqrcv_get_conninfo}). So
-     * a name ends where the next option begins; an alternative before it would make the whole
-     * pattern greedy (PostgreSQL manual, 9.7.3.5 "Regular Expression Matching Rules").
+     * SQL for the application name in {@code pg_stat_wal_receiver.conninfo}. After connecting, that
+     * column lists the effective options, including those of a service, unquoted and separated by
+     * spaces (libpqwalreceiver.c, {@code libpqrcv_get_conninfo}). The name therefore ends at the
+     * next option. A leading alternation would make the whole pattern greedy (PostgreSQL manual,
+     * 9.7.3.5).
      *
-     * <p>Once it has followed its sender to another timeline, as after every failover, PostgreSQL
-     * 15.18 shows {@code primary_conninfo} there as it was written (walreceiverfuncs.c, {@code
-     * RequestXLogStreaming}), without the database and the fallback that a receiver adds.
+     * <p>After a timeline switch, PostgreSQL 15.18 shows {@code primary_conninfo} verbatim instead
+     * (walreceiverfuncs.c, {@code RequestXLogStreaming}), without the database and fallback name
+     * that the receiver adds.
      */
     public static final String NAME =
         """
@@ -218,14 +214,14 @@ public record ServerState(
     public static final String CONNECTING = "connecting";
 
     /**
-     * SQL for the name that a receiver takes: {@code application_name} of its connection string,
+     * Returns SQL for a receiver's name: the {@code application_name} of its connection string,
      * else {@code cluster_name}, else {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
-     * The rest of the string, with its password, stays on the server.
+     * The password never leaves the server.
      *
-     * <p>Null where a service is named: its file, which only the server reads, may give the name
-     * (PostgreSQL manual, 34.17 "The Connection Service File").
+     * <p>The value is null if the name may come from a service file, which only the server can read
+     * (PostgreSQL manual, 34.17).
      *
-     * @param written SQL for the string as people write it
+     * @param written SQL for the connection string as configured
      */
     public static String nameBy(String written) {
       return """
@@ -242,12 +238,12 @@ public record ServerState(
           .formatted(written);
     }
 
-    /** A receiver of which only its process is seen. */
+    /** Returns a receiver whose process is running but not yet connected. */
     public static Receiver connecting() {
       return new Receiver(CONNECTING, null, 0, 0, null, null);
     }
 
-    /** True while it may still turn out whether it gets through to its sender. */
+    /** Whether the connection attempt is still in progress. */
     public boolean isConnecting() {
       return status.equals(CONNECTING);
     }
@@ -256,7 +252,7 @@ public record ServerState(
       return status.equals("streaming");
     }
 
-    /** The address it streams from; null when it does not say, as through a Unix socket. */
+    /** Returns the upstream address; null if it is not reported. */
     public @Nullable HostPort from() {
       return host == null || host.isBlank() || port < 1 ? null : new HostPort(host, port);
     }

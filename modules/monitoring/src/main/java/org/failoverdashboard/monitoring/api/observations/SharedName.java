@@ -5,16 +5,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A name under which several standbys may stream, as on Debian, where each server calls itself
- * {@code 15/main}. Lists of receivers do not say who of them is meant; how many there are does.
+ * Works out which standbys are cascading when several share an {@code application_name}, such as
+ * Debian's default {@code 15/main}. Only the number of receivers on each node can show that.
  *
  * @param primary how many receivers of that name the primary lists
  * @param standbys how many each standby lists
- * @param bearers the standbys that stream under it
+ * @param bearers the standbys that use the name
  */
 public record SharedName<T>(long primary, Map<T, Long> standbys, Set<T> bearers) {
 
-  /** Whether that bearer streams from another standby; empty where the lists do not tell. */
+  /** Whether the standby streams from another standby; empty if the counts are ambiguous. */
   public Optional<Boolean> cascades(T standby) {
     if (onlyPrimarySendsTo(standby)) {
       return Optional.of(false);
@@ -23,7 +23,7 @@ public record SharedName<T>(long primary, Map<T, Long> standbys, Set<T> bearers)
     return primary <= certain ? Optional.of(true) : Optional.empty();
   }
 
-  /** Nobody streams from himself. */
+  /** A standby cannot stream from itself. */
   private boolean onlyPrimarySendsTo(T standby) {
     return standbys.entrySet().stream()
         .allMatch(sender -> sender.getKey().equals(standby) || sender.getValue() == 0);

@@ -6,20 +6,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The setting {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2), read.
+ * A parsed value of {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2).
  *
- * <p>{@code FIRST n} is taken like {@code ANY n}: which standbys are the first changes with their
- * connections, so that any n of those listed may be the ones that hold a commit.
+ * <p>{@code FIRST n} is treated like {@code ANY n}: the first standbys change as they connect, so
+ * any n of them may have a given commit.
  *
- * @param needed for how many standbys a commit waits; 0 when for none
- * @param names of those that may count, in lower case, since PostgreSQL compares them so; {@code *}
- *     stands for every receiver there is
+ * @param needed how many standbys a commit waits for; 0 if none
+ * @param names the listed names in lower case, as PostgreSQL ignores case; {@code *} matches any
+ *     receiver
  */
 public record SynchronousSetting(int needed, List<String> names) {
   private static final Pattern WITH_COUNT =
       Pattern.compile("(?:(any|first)\\s+)?(\\d+)\\s*\\((.*)\\)", Pattern.CASE_INSENSITIVE);
 
-  /** A name in double quotes, inside of which they are doubled, or one without any. */
+  /** A double-quoted name, in which quotes are doubled, or an unquoted name. */
   private static final Pattern NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,\"]+");
 
   private static final String EVERY = "*";
@@ -39,12 +39,12 @@ public record SynchronousSetting(int needed, List<String> names) {
         : new SynchronousSetting(1, names(text));
   }
 
-  /** Any receiver counts, whatever its name: also one that nobody declared. */
+  /** Whether any receiver counts, including one outside the inventory. */
   public boolean anyReceiver() {
     return names.contains(EVERY);
   }
 
-  /** Whether one that streams under that name may hold a commit that is waited for. */
+  /** Whether a receiver with the given name can confirm synchronous commits. */
   public boolean counts(String receiver) {
     return anyReceiver() || names.contains(receiver.toLowerCase(Locale.ROOT));
   }

@@ -7,17 +7,16 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timelines that led to a server's present one: what its history file says (PostgreSQL manual,
- * 25.3.6).
+ * A parsed timeline history file (PostgreSQL manual, 25.3.6).
  *
- * @param timeline the one it is the history of
- * @param ended those before it, the oldest first, each with where it was left
- * @param since when the server wrote that file, by its own clock: a primary when it was promoted;
- *     null for the first timeline, and where it cannot be read
+ * @param timeline the timeline that the file describes
+ * @param ended its ancestors with their switch points, oldest first
+ * @param since when the file was written, on the server's clock, which on a primary is its
+ *     promotion; null for the first timeline or if unknown
  */
 public record TimelineHistory(int timeline, List<Ended> ended, @Nullable Instant since) {
 
-  /** A timeline, and the position at which the next one left it. */
+  /** An ancestor timeline and its switch point. */
   public record Ended(int timeline, Lsn at) {}
 
   public TimelineHistory {
@@ -28,20 +27,20 @@ public record TimelineHistory(int timeline, List<Ended> ended, @Nullable Instant
     this(timeline, ended, null);
   }
 
-  /** With the moment at which its file was written. */
+  /** Returns a copy with the time at which the file was written. */
   public TimelineHistory since(@Nullable Instant written) {
     return new TimelineHistory(timeline, ended, written);
   }
 
-  /** The history of an earlier timeline, supposing that this one comes from it. */
+  /** Returns the history of an earlier timeline, assuming that it is an ancestor. */
   TimelineHistory until(int earlier) {
     return new TimelineHistory(
         earlier, ended.stream().filter(before -> before.timeline() < earlier).toList());
   }
 
   /**
-   * Reads a history file: a line for each timeline, with its number, the position at which it was
-   * left, and why, divided by tabs.
+   * Parses a history file. Each line has a timeline, its switch point and a reason, separated by
+   * tabs.
    *
    * @param text empty for the first timeline, which has no file
    */

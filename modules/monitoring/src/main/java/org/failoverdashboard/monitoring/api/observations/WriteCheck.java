@@ -3,51 +3,51 @@ package org.failoverdashboard.monitoring.api.observations;
 import java.time.Duration;
 
 /**
- * What came of the last small write that was tried on a primary to see whether writes come through.
+ * The result of the latest test write on a primary.
  *
- * @param toldNanos when this was known, by the observer's monotonic clock
+ * @param toldNanos when the result was recorded, on this instance's monotonic clock
  */
 public record WriteCheck(long toldNanos, Result result) {
 
-  /** What came of it. */
+  /** The outcome of a test write. */
   public sealed interface Result {}
 
   /**
-   * It was committed as a client's write would be.
+   * The write was committed normally.
    *
-   * @param took until the answer
+   * @param took the response time
    */
   public record Accepted(Duration took) implements Result {}
 
-  /** It is on the primary's disk, and the synchronous standbys it waits for do not confirm it. */
+  /** The write was flushed locally, but the synchronous standbys did not confirm it. */
   public record Unconfirmed() implements Result {}
 
   /**
-   * It has not come back for longer than the policy's limit.
+   * The write did not finish within the policy's limit.
    *
-   * @param doing what the server says it waits for, such as {@code IO/WALSync}
+   * @param doing its wait event, such as {@code IO/WALSync}
    */
   public record Stuck(String doing) implements Result {}
 
   /**
-   * The server refused it.
+   * The server rejected the write.
    *
-   * @param message the server's, for people
+   * @param message the server's error message
    */
   public record Refused(String sqlState, String message) implements Result {}
 
   /**
-   * It was committed, and the disk of the tables takes nothing more.
+   * The write was committed, but the data disk is full.
    *
-   * @param message the system's, for people
+   * @param message the operating system's error message
    */
   public record NoRoom(String message) implements Result {}
 
   /**
-   * It was tried on a fenced server, as somebody would who insists.
+   * The write was attempted on a fenced server, overriding the read-only default.
    *
-   * @param held whether it was not acknowledged
-   * @param writers who was found writing there lately, for people; empty when nobody was
+   * @param held whether the fence kept it from being acknowledged
+   * @param writers the clients recently found writing there; empty if none
    */
   public record Fenced(boolean held, String writers) implements Result {}
 }

@@ -3,17 +3,17 @@ package org.failoverdashboard.monitoring.api.observations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of whether the writes of a primary come through.
+ * The evidence of whether a primary can complete writes.
  *
- * @param check the last small write that was tried; null when none was since the node last failed
- * @param waitingSinceNanos since when fewer synchronous standbys stream than commits wait for, by
- *     the observer's monotonic clock; null while enough do
+ * @param check the latest test write; null if there was none since the last failed probe
+ * @param waitingSinceNanos since when too few synchronous standbys have been streaming, on the
+ *     monotonic clock; null while there are enough
  */
 public record Writes(@Nullable WriteCheck check, @Nullable Long waitingSinceNanos) {
   /** Nothing is known. */
   public static final Writes UNKNOWN = new Writes(null, null);
 
-  /** After the server answered. */
+  /** Returns the status after a successful probe. */
   Writes after(Observation observation, ServerState state) {
     if (!state.commitsLackStandbys()) {
       return new Writes(check, null);
@@ -21,7 +21,7 @@ public record Writes(@Nullable WriteCheck check, @Nullable Long waitingSinceNano
     return waitingSinceNanos == null ? new Writes(check, observation.atNanos()) : this;
   }
 
-  /** After another small write. */
+  /** Returns the status after a test write. */
   Writes checked(@Nullable WriteCheck latest) {
     return new Writes(latest, waitingSinceNanos);
   }

@@ -9,17 +9,15 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as this observer knows it now: what pages, the push and load balancers are answered
- * from.
+ * The current state of a cluster, as served to pages, WebSocket clients and load balancers.
  *
- * @param primary the published primary of this term; null when none is known
- * @param tags short words to filter by, each once, sorted
- * @param since when the diagnosis became what it is
- * @param successor the node that takes writes in the published primary's place, by what the servers
- *     say, while that is not recorded; of a paused cluster without a published primary the only one
- *     that takes writes; null when there is none
- * @param claimant a node that takes writes beside the published primary, where the servers do not
- *     tell which of both counts ({@link Succession#claimant}); null when there is none
+ * @param primary the published primary of this term; null if there is none
+ * @param tags the labels to filter by, distinct and sorted
+ * @param since when the kind of diagnosis last changed
+ * @param successor the node that has replaced the published primary but is not yet recorded, or the
+ *     only writable node of a paused cluster without a published primary; otherwise null
+ * @param claimant a node that accepts writes alongside the published primary when it is unclear
+ *     which is valid ({@link Succession#claimant}); otherwise null
  */
 public record ClusterView(
     ClusterId id,
@@ -38,7 +36,7 @@ public record ClusterView(
     nodes = List.copyOf(nodes);
   }
 
-  /** Of a cluster whose published primary nobody has replaced. */
+  /** Creates a view with no successor and no claimant. */
   public ClusterView(
       ClusterId id,
       String name,

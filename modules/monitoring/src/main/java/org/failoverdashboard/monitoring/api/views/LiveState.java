@@ -3,7 +3,7 @@ package org.failoverdashboard.monitoring.api.views;
 import java.util.List;
 import java.util.Optional;
 
-/** The newest views, answered from memory. */
+/** Provides the latest cluster views from memory. */
 public interface LiveState {
   List<ClusterView> clusters();
 

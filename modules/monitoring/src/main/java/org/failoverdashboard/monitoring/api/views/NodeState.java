@@ -1,31 +1,31 @@
 package org.failoverdashboard.monitoring.api.views;
 
-/** The state of a node as people see it; each has its own icon and word, not only a colour. */
+/** The state of a node as shown to users. Each has its own icon and label, not only a color. */
 public enum NodeState {
-  /** A primary that takes writes. */
+  /** A primary that accepts writes. */
   PRIMARY,
   /** A standby that streams from its primary. */
   STREAMING,
-  /** Streams, but replays later than the policy's warning. */
+  /** A streaming standby whose replay lag exceeds the policy's warning threshold. */
   LAGGING,
-  /** A standby that answers and receives no WAL. */
+  /** A standby that responds but receives no WAL. */
   DISCONNECTED,
-  /** Takes writes, and is not the primary that clients are led to. */
+  /** Accepts writes, but is not the primary that clients are routed to. */
   STRAY,
-  /** Answers as a primary, and is read-only. */
+  /** Out of recovery, but read-only. */
   FENCED,
   /** Starting up or in crash recovery. */
   STARTING,
-  /** Answers, but takes no connection of ours: full, wrong password, shutting down, error. */
+  /** Rejects monitoring connections: no free slots, failed login, shutdown or another error. */
   REJECTING,
-  /** Cannot be reached from here while others still stream from it. */
+  /** Unreachable from this instance, while standbys still stream from it. */
   UNREACHABLE,
-  /** Refuses, resets, or has been silent beyond the limit. */
+  /** Refuses or resets connections, or has been unresponsive beyond the silence limit. */
   DOWN,
-  /** Was answering; the last observation is too old to be believed. */
+  /** The last observation is too old or inconclusive. */
   STALE,
   /** Never observed. */
   UNKNOWN,
-  /** An operator works on it. */
+  /** An operator has put it in maintenance. */
   MAINTENANCE
 }

@@ -9,20 +9,20 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as this observer knows it now.
+ * The current state of a node, as shown to users.
  *
- * @param region code of its region
- * @param role {@code primary}, {@code standby}, or {@code unknown} when it never answered
- * @param detail a sentence that says why it is in this state
- * @param timeline null when it does not answer
- * @param position null when it does not answer
- * @param sender what its primary says of sending to it; null on a primary or when nothing streams
- * @param lagBytes how much WAL of the primary it has not replayed; null when unknown
- * @param lagTime how long ago the primary stood where this node has replayed to; null when unknown
- * @param roundTrip of the last probe; null when it did not answer
- * @param lastAnswerAt null when it never answered
- * @param since when it came into this state
- * @param simulated what is simulated at this node, for display only; null when nothing is
+ * @param region its region code
+ * @param role {@code primary}, {@code standby}, or {@code unknown} if it has never responded
+ * @param detail why it is in this state
+ * @param timeline null if it is not responding
+ * @param position null if it is not responding
+ * @param sender its row in the primary's {@code pg_stat_replication}; null if there is none
+ * @param lagBytes the primary's WAL that it has not replayed; null if unknown
+ * @param lagTime how long ago the primary passed this node's replay position; null if unknown
+ * @param roundTrip the duration of the last probe; null if it failed
+ * @param lastAnswerAt null if it has never responded
+ * @param since when it entered this state
+ * @param simulated the fault simulated on this node, for display only; null if there is none
  */
 public record NodeView(
     NodeId id,
@@ -42,12 +42,12 @@ public record NodeView(
     Instant since,
     @Nullable SimulatedFault simulated) {
 
-  /** As its primary says; null on a primary or when nothing streams. */
+  /** Returns its {@code sync_state}; null unless it streams from the primary. */
   public @Nullable String syncState() {
     return sender == null ? null : sender.syncState();
   }
 
-  /** Whether it does not answer; the state alone does not say so while somebody works on it. */
+  /** Whether the node is unresponsive, which the state alone does not show during maintenance. */
   public boolean silent() {
     return switch (state) {
       case UNREACHABLE, DOWN, STALE -> true;
