@@ -10,17 +10,16 @@ import org.failoverdashboard.alerting.domain.AlertTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that somebody has to know, for as long as it lasts.
- *
- * @param subject what it is about: the name of a cluster, or {@code region eu-west-1} and the like
- * @param kind id of the row of docs/alerts.md that opened it
- * @param summary a sentence for people; figures in it follow what is seen
- * @param cluster null when it is about no single one
- * @param region where it is; null when that means nothing
- * @param tags those of the cluster when it was opened
- * @param acknowledged who has taken it; null while nobody has
- * @param resolvedAt null while it lasts
- * @param told who heard of it
+ * A problem that needs an operator's attention, from when it opens until it resolves.
+ * @param subject a cluster name, or another subject such as {@code region eu-west-1}
+ * @param kind the id of the alert rule, as listed in docs/alerts.md
+ * @param summary a readable description; its figures are updated while the alert is open
+ * @param cluster null if the alert is not about a single cluster
+ * @param region the affected region; null if not applicable
+ * @param tags the cluster's tags when the alert opened
+ * @param acknowledged null until a user acknowledges the alert
+ * @param resolvedAt null while the alert is open
+ * @param told the channels that were notified
  */
 public record Alert(
     UUID id,
@@ -36,16 +35,17 @@ public record Alert(
     @Nullable Instant resolvedAt,
     List<Told> told) {
 
-  /** Somebody's word that they look after it. */
+  /**
+ * Records which user acknowledged an alert, when and why.
+ */
   public record Acknowledged(String by, Instant at, String reason) {}
 
   /**
-   * A channel that heard of it.
-   *
-   * @param notice what told of it, and of others with it
-   * @param inHand whether it heard as well that somebody looks after it; told to pagers alone
-   * @param over whether it heard as well that this has ended
-   */
+ * Records that a channel was notified of an alert.
+ * @param notice the id of the notification, which may cover several alerts
+ * @param inHand whether the acknowledgment was also sent (PagerDuty only)
+ * @param over whether the resolution was also sent
+ */
   public record Told(
       String channel,
       UUID notice,
@@ -59,13 +59,17 @@ public record Alert(
     told = List.copyOf(told);
   }
 
-  /** Names it among the open ones. */
+  /**
+ * Returns a key that is unique among open alerts.
+ */
   @JsonProperty
   public String key() {
     return subject + "/" + kind;
   }
 
-  /** What to do about it, a sentence or two; null for a kind that another version knows. */
+  /**
+ * Returns the recommended action, or null if this version does not know the alert kind.
+ */
   @JsonProperty
   public @Nullable String remedy() {
     return AlertTable.remedy(kind).orElse(null);
@@ -76,7 +80,9 @@ public record Alert(
     return resolvedAt == null;
   }
 
-  /** As it was at that moment, in which it was open. */
+  /**
+ * Returns the state of this alert at a time when it was open.
+ */
   public Alert asOf(Instant moment) {
     return new Alert(
         id,
@@ -103,7 +109,9 @@ public record Alert(
             .toList());
   }
 
-  /** A copy whose {@code told} are these. */
+  /**
+ * Returns a copy with the given notification records.
+ */
   public Alert with(List<Told> others) {
     return new Alert(
         id,
@@ -120,7 +128,9 @@ public record Alert(
         others);
   }
 
-  /** A copy that was over then. */
+  /**
+ * Returns a copy that was resolved at the given time.
+ */
   public Alert endedAt(Instant end) {
     return new Alert(
         id,

@@ -4,14 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is told of alerts, as a document declares it. Null means left out.
- *
- * @param routes all there are to be, in their order
+ * The channels and routes of an inventory document. Null means omitted.
+ * @param routes the complete, ordered list of routes
  */
 public record AlertingForm(
     @Nullable List<@Nullable NamedChannel> channels, @Nullable List<@Nullable Route> routes) {
 
-  /** A channel with its name; the others are those of {@link ChannelForm}. */
+  /**
+ * A {@link ChannelForm} with the channel's name.
+ */
   public record NamedChannel(
       @Nullable String name,
       @Nullable String type,

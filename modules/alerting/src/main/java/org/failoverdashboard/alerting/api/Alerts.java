@@ -6,33 +6,33 @@ import java.util.UUID;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody has to know, as all observers at the control database have it. */
+/**
+ * Reads and acknowledges alerts, which all instances share through the control database.
+ */
 public interface Alerts {
   int MAX_PAGE = 500;
 
-  /** Those that last, the newest first. */
+  /**
+ * Returns the open alerts, newest first.
+ */
   List<Alert> open();
 
   /**
-   * Those that lasted at that moment, the newest first, with who knew of them and had them in hand
-   * by then. What ended more than 90 days ago is forgotten.
-   */
+ * Returns the alerts that were open at the given time, newest first, with the notifications and acknowledgments up to that time. Resolved alerts are retained for 90 days.
+ */
   List<Alert> openAt(Instant moment);
 
-  /** The newest that are over, the last ended first; at most so many, 1 to {@link #MAX_PAGE}. */
+  /**
+ * Returns up to {@code limit} (1 to {@link #MAX_PAGE}) alerts, most recently resolved first.
+ */
   List<Alert> ended(int limit);
 
   /**
-   * Somebody has it in hand, in the place of whoever had it before: it is quiet from now on. That
-   * is one with taking the incident that it comes of.
-   *
-   * @param reason may be left out
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is too
-   *     long
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     alert
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is over, or
-   *     theirs already
-   */
+ * Acknowledges an alert, which stops its reminders and replaces any earlier acknowledgment. The related incident is assigned to the same user.
+ * @param reason optional
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is too long
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the alert does not exist
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the alert is resolved or this user has already acknowledged it
+ */
   Alert acknowledge(UUID id, Actor by, @Nullable String reason);
 }

@@ -6,14 +6,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where alerts are sent, and how that goes.
- *
- * @param shown where that is, without what only the program may know
- * @param toldAt when it took something last; null when it never did
- * @param failures in a row; 0 while it takes what comes
- * @param trouble why it did not take something that still waits, or whom it left out last, a
- *     sentence; null when neither is so
- * @param nextTryAt until when it is left alone; null unless it does not answer or asked for that
+ * A notification channel and its delivery status.
+ * @param shown the destination without secrets
+ * @param toldAt the last successful delivery; null if there was none
+ * @param failures the number of consecutive failed deliveries
+ * @param trouble why a pending notification failed, or which recipients were last rejected; otherwise null
+ * @param nextTryAt the next retry; null unless the receiver is unavailable or requested a delay
  */
 public record Channel(
     @JsonIgnore UUID id,

@@ -4,15 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where to send. The address is enough where it says by itself what takes alerts there.
- *
- * @param type one of {@link ChannelType} in lower case; told from the address when left out
- * @param address {@code https://...}, or the mail server: {@code smtp://mail.example.com:587}
- * @param secret PagerDuty's routing key, the mail user's password, or for all others the header
- *     {@code Authorization}
- * @param user at the mail server
- * @param sender of mails; the user when left out
- * @param to who gets the mails
+ * A request to create or update a notification channel.
+ * @param type a {@link ChannelType} in lower case; inferred from the address if omitted
+ * @param address {@code https://...}, or a mail server such as {@code smtp://mail.example.com:587}
+ * @param secret the PagerDuty routing key, the SMTP password, or otherwise the {@code Authorization} header
+ * @param user the SMTP user
+ * @param sender the sender address; defaults to the user
+ * @param to the email recipients
  */
 public record ChannelForm(
     @Nullable String type,

@@ -1,14 +1,22 @@
 package org.failoverdashboard.alerting.api;
 
-/** What takes alerts. */
+/**
+ * The kinds of receiver that notifications can be sent to.
+ */
 public enum ChannelType {
-  /** Gathers, routes and silences by itself; wants to hear of what is open again and again. */
+  /**
+ * Does its own grouping, routing and silencing. Open alerts must be resent periodically.
+ */
   ALERTMANAGER,
   EMAIL,
   PAGERDUTY,
   SLACK,
-  /** By a workflow of Power Automate. */
+  /**
+ * Microsoft Teams, through a Power Automate workflow.
+ */
   TEAMS,
-  /** Whatever takes what an Alertmanager sends to its receivers. */
+  /**
+ * Any receiver of the Alertmanager webhook format.
+ */
   WEBHOOK
 }

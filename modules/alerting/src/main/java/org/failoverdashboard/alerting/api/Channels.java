@@ -7,64 +7,71 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is told of alerts, and who is not for a while. Whatever cannot be taken is refused with
- * {@link org.failoverdashboard.regions.api.errors.InvalidInputException}, what is not there with
- * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
+ * Manages notification channels, routes and silences. Invalid input causes {@link org.failoverdashboard.regions.api.errors.InvalidInputException}; an unknown name or id causes {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
  */
 public interface Channels {
-  /** What came of a test; what was said is a sentence. */
+  /**
+ * The result of a test notification: whether it was accepted, and a readable message.
+ */
   record Tried(boolean taken, String said) {}
 
-  /** By name. */
+  /**
+ * Returns all channels, sorted by name.
+ */
   List<Channel> all();
 
   /**
-   * Makes a channel, or changes the one of that name: what is left out stays as it was, unless the
-   * address is at another host, which gets to know no secret of the last one. Who is new there
-   * hears of all that is open.
-   */
+ * Creates or updates a channel. Omitted fields keep their values unless the host changes, so that a secret is never sent to another host. New recipients are notified of all open alerts.
+ */
   Channel save(String name, @Nullable ChannelForm form, Actor by);
 
   void delete(String name, Actor by);
 
-  /** Sends something there now, and waits for the answer. */
+  /**
+ * Sends a test notification and waits for the response.
+ */
   Tried test(String name, Actor by);
 
   List<Route> routes();
 
-  /** Puts these in the place of all there are. */
+  /**
+ * Replaces all routes.
+ */
   List<Route> route(@Nullable List<@Nullable Route> routes, Actor by);
 
-  /** Channels and routes as a document declares them, without what may be a secret. */
+  /**
+ * Exports channels and routes in document form, without secrets.
+ */
   AlertingForm export();
 
   /**
-   * What a document declares, for the import that it belongs to.
-   *
-   * @param prune whether channels that it does not name are deleted, if it lists channels
-   */
+ * Prepares the alerting part of an inventory import.
+ * @param prune whether to delete channels that are missing from the document's channel list
+ */
   DeclaredBeside declared(AlertingForm form, boolean prune);
 
   /**
-   * Who would hear of an alert of that kind now, the first first; nobody while it is silenced.
-   *
-   * @param kind an id of docs/alerts.md
-   * @param cluster which one it would be about; null for none
-   */
+ * Returns the channels that such an alert would notify now, earliest first. The list is empty if the alert would be silenced.
+ * @param kind an id from docs/alerts.md
+ * @param cluster the affected cluster, or null
+ */
   List<Hearer> hearers(@Nullable String kind, @Nullable String cluster);
 
-  /** Those that have not ended, the first to end first. */
+  /**
+ * Returns the unexpired silences, earliest expiry first.
+ */
   List<Silence> silences();
 
   Silence silence(@Nullable SilenceForm form, Actor by);
 
-  /** Ends it now. */
+  /**
+ * Expires a silence immediately.
+ */
   void endSilence(UUID id, Actor by);
 
   /**
-   * A channel that would hear of an alert.
-   *
-   * @param afterMinutes 0 at once; otherwise when nobody has said by then that they look after it
-   */
+ * A channel that an alert would notify.
+ * @param afterMinutes the escalation delay for an unacknowledged alert; 0 means immediately
+ */
   record Hearer(String channel, int afterMinutes) {}
 }

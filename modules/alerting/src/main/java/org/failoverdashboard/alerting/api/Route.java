@@ -6,16 +6,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where some alerts go. The first route that fits counts, unless it says go on.
- *
- * @param matching null for all
- * @param channels their names
- * @param goOn whether the routes below count as well
- * @param repeatMinutes how often is reminded of what nobody looks after; null for every four hours
- * @param escalateMinutes so long somebody has to say that they look after it; null where nobody
- *     else is told otherwise. Written only where there is one, as is the next, so that the version
- *     before this one can read all others
- * @param escalateTo the names of channels that are told when nobody has
+ * Sends matching alerts to a set of channels. The first matching route applies.
+ * @param matching null matches all alerts
+ * @param channels channel names
+ * @param goOn whether later routes are also evaluated
+ * @param repeatMinutes the reminder interval for unacknowledged alerts; null means four hours
+ * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation. Both escalation fields are serialized only when set, so that older versions can read other routes
+ * @param escalateTo the channels to notify on escalation
  */
 public record Route(
     @Nullable Scope matching,
@@ -29,7 +26,9 @@ public record Route(
     escalateTo = known(escalateTo);
   }
 
-  /** One that tells nobody else. */
+  /**
+ * Creates a route without escalation.
+ */
   public Route(
       @Nullable Scope matching,
       List<String> channels,

@@ -7,15 +7,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which alerts are meant: those that fit each list; an empty one fits all.
- *
- * @param clusters names
- * @param regions codes
- * @param tags of clusters; one of them is enough
- * @param kinds ids of docs/alerts.md
+ * Selects the alerts for a route or silence. An alert must match every non-empty list.
+ * @param clusters cluster names
+ * @param regions region codes
+ * @param tags cluster tags; one match is enough
+ * @param kinds ids from docs/alerts.md
  * @param severities {@code CRITICAL} or {@code WARNING}
- * @param subjects what alerts are about where that is no cluster: {@code observer two}. Written
- *     only where there are some, so that the version before this one can read all others
+ * @param subjects subjects other than clusters, such as {@code observer two}. Serialized only when set, so that older versions can read other scopes
  */
 public record Scope(
     List<String> clusters,
@@ -26,7 +24,9 @@ public record Scope(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> subjects) {
   public static final Scope ALL = new Scope(List.of(), List.of(), List.of(), List.of(), List.of());
 
-  /** Whatever they are about. */
+  /**
+ * Creates a scope that matches any subject.
+ */
   public Scope(
       List<String> clusters,
       List<String> regions,
@@ -45,7 +45,9 @@ public record Scope(
     subjects = known(subjects);
   }
 
-  /** A list that was left out fits all. */
+  /**
+ * An omitted list matches everything.
+ */
   private static List<String> known(@Nullable List<String> given) {
     return given == null ? List.of() : given.stream().filter(Objects::nonNull).toList();
   }

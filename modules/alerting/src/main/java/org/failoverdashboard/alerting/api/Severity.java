@@ -1,9 +1,15 @@
 package org.failoverdashboard.alerting.api;
 
-/** How soon somebody has to look. */
+/**
+ * The urgency of an alert.
+ */
 public enum Severity {
-  /** Now, also at night: clients suffer, or would at the next failure. */
+  /**
+ * Needs immediate action: clients are affected, or will be at the next failure.
+ */
   CRITICAL,
-  /** At the next occasion. */
+  /**
+ * Can wait until working hours.
+ */
   WARNING
 }

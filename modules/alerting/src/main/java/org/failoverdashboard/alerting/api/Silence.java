@@ -4,10 +4,9 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * Nobody is told of some alerts for a while; they are shown all the same.
- *
- * @param by who said so
- * @param reason why, in their words
+ * Suppresses notifications for matching alerts for a period. The alerts are still displayed.
+ * @param by the user who created the silence
+ * @param reason the reason that the user gave
  */
 public record Silence(
     UUID id, Scope matching, Instant beginsAt, Instant endsAt, String by, String reason) {

@@ -3,9 +3,8 @@ package org.failoverdashboard.alerting.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nobody is to be told of, and for how long.
- *
- * @param matching null for all
+ * A request to silence alerts.
+ * @param matching null matches all alerts
  * @param minutes required
  * @param reason required
  */

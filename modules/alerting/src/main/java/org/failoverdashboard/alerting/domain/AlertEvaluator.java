@@ -16,22 +16,23 @@ import org.failoverdashboard.history.api.incidents.Incident.Holder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what is found with the alerts there are.
- *
- * <p>Invariant: an alert changes only once the two have differed without a break for as long as its
- * kind wants, so that what flickers tells nobody anything. Nothing is over that is not known.
+ * Evaluates the alert rules and determines which alerts to open, update or resolve.
+ * <p>Invariants: an alert opens or resolves only after its condition has been stable for the rule's delay, so flapping sends no notifications. An alert never resolves while its condition is unknown.
  */
 public final class AlertEvaluator {
-  /** So long at most something has to be gone before it is over. */
+  /**
+ * The longest time that a condition must be absent before its alert resolves.
+ */
   private static final Duration GONE = Duration.ofSeconds(10);
 
   /**
-   * So long whoever has just started takes nothing for over: incidents are read, and servers asked,
-   * one after the other.
-   */
+ * No alert resolves this soon after startup, while incidents and probe results still load.
+ */
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
-  /** So long whoever took an incident looks after all that comes of it. */
+  /**
+ * For this long after an incident is assigned, its new critical alerts are acknowledged too.
+ */
   private static final Duration KNOWN = Duration.ofMinutes(5);
 
   private record Found(AlertKind kind, Hit hit) {
@@ -49,9 +50,9 @@ public final class AlertEvaluator {
   }
 
   /**
-   * @param open all that last
-   * @param nowNanos by the monotonic clock
-   */
+ * @param open all open alerts
+ * @param nowNanos monotonic time
+ */
   public List<AlertChange> look(AlertFacts seen, List<Alert> open, long nowNanos) {
     if (begunAt == null) {
       begunAt = nowNanos;
@@ -94,7 +95,9 @@ public final class AlertEvaluator {
     return changes;
   }
 
-  /** Whoever said so last has it, there or here. */
+  /**
+ * The later of the incident assignment and the alert acknowledgment wins.
+ */
   private static Optional<AlertChange> taken(Alert alert, @Nullable Incident incident) {
     Holder holder = holder(alert.kind(), incident);
     Alert.Acknowledged before = alert.acknowledged();
@@ -109,7 +112,9 @@ public final class AlertEvaluator {
         : Optional.empty();
   }
 
-  /** Whoever took the incident long before may not know how much worse it got. */
+  /**
+ * Whether an alert must notify despite the incident's assignment. A user who took the incident much earlier may not know that it got worse.
+ */
   public static boolean isNews(Severity severity, Instant openedAt, Holder holder) {
     return severity == Severity.CRITICAL && openedAt.isAfter(holder.since().plus(KNOWN));
   }
@@ -125,14 +130,15 @@ public final class AlertEvaluator {
   }
 
   /**
-   * Then it counts from when it began, however late the first look at it was. One look is not
-   * enough: of an incident that is being read the end may come a moment later.
-   */
+ * From the second match on, the delay counts from the start of the condition. One match is not enough, because an incident that is still loading may already have ended.
+ */
   private boolean isFoundAgain(Found news) {
     return differingSince.containsKey(news.key());
   }
 
-  /** Also of a kind that this version does not know. */
+  /**
+ * Returns the resolve delay, also for alert kinds that this version does not know.
+ */
   private Duration gone(Alert alert) {
     return kind(alert.kind())
         .map(AlertKind::steady)
@@ -144,22 +150,30 @@ public final class AlertEvaluator {
     return kinds.stream().filter(kind -> kind.id().equals(id)).findFirst();
   }
 
-  /** What becomes of an alert after a look. */
+  /**
+ * A change to an alert that results from an evaluation.
+ */
   public sealed interface AlertChange {
     /**
-     * @param holder who has the incident in hand that it comes of; null where nobody has
-     */
+ * @param holder the assignee of the related incident, or null
+ */
     record Opened(AlertKind kind, Hit hit, @Nullable Holder holder) implements AlertChange {
-      /** Nobody looks after it yet. */
+      /**
+ * Opens an unacknowledged alert.
+ */
       public Opened(AlertKind kind, Hit hit) {
         this(kind, hit, null);
       }
     }
 
-    /** Somebody has the incident in hand that it comes of. */
+    /**
+ * The related incident was assigned, which acknowledges the alert.
+ */
     record Taken(Alert alert, Holder holder) implements AlertChange {}
 
-    /** It lasts, and there is something new to say of it. */
+    /**
+ * The alert is still open and its summary changed.
+ */
     record Retold(Alert alert, String summary) implements AlertChange {}
 
     record Resolved(Alert alert) implements AlertChange {}

@@ -17,15 +17,14 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that one observer knows at a moment and alerts are made from.
- *
- * @param at that moment
- * @param storm null while the storm brake is off
- * @param sharing whether Redis answers
- * @param storing whether history was written when that was tried last
- * @param unapproved failovers that wait for a second person
- * @param calledOff switchovers at a set time that did not take place: {@link #calledOff}
- * @param closed the codes of regions that were emptied: whoever did that may switch them off
+ * The input to the alert rules: one instance's view of the system at a point in time.
+ * @param at the time of the snapshot
+ * @param storm null unless the mass-failover circuit breaker has tripped
+ * @param sharing whether Redis is available
+ * @param storing whether the last history write succeeded
+ * @param unapproved failovers that await approval
+ * @param calledOff scheduled switchovers that did not run; see {@link #calledOff}
+ * @param closed the codes of evacuated regions, whose nodes may be shut down on purpose
  */
 public record AlertFacts(
     Instant at,
@@ -38,7 +37,9 @@ public record AlertFacts(
     List<Operation> unapproved,
     List<Appointment> calledOff,
     Set<String> closed) {
-  /** So long it is news that a switchover did not take place. */
+  /**
+ * How long the alert for a missed switchover stays open.
+ */
   private static final Duration NEWS = Duration.ofHours(1);
 
   public AlertFacts {
@@ -51,9 +52,8 @@ public record AlertFacts(
   }
 
   /**
-   * Those that did not take place lately, where no other one is set. Who calls one off ahead of its
-   * time knows of it.
-   */
+ * Returns recently missed switchovers that were not rescheduled. Those canceled in advance are excluded, because a user did that on purpose.
+ */
   public static List<Appointment> calledOff(List<Appointment> all, Instant now) {
     Set<String> setAgain =
         all.stream()
@@ -67,8 +67,8 @@ public record AlertFacts(
   }
 
   /**
-   * The incidents that somebody has in hand, by the cluster's name: of each the last one counts.
-   */
+ * Returns each cluster's latest incident, if it is assigned, by cluster name.
+ */
   Map<String, Incident> inHand() {
     return clusters.stream()
         .flatMap(watched ->

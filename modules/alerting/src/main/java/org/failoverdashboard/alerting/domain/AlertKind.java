@@ -9,14 +9,13 @@ import org.failoverdashboard.alerting.api.Severity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of the table of alerts.
- *
- * @param id stable: routes, silences and receivers know it
- * @param steady so long it has to be found before it is an alert
- * @param when what opens it, for people
- * @param until what closes it, for people
- * @param remedy what to do, a sentence or two
- * @param hits where it is found now
+ * An alert rule: its condition, severity and recommended action.
+ * @param id a stable id that routes, silences and receivers refer to
+ * @param steady how long the condition must hold before the alert opens
+ * @param when describes what opens the alert
+ * @param until describes what resolves the alert
+ * @param remedy the impact and the recommended action
+ * @param hits finds the current matches
  */
 public record AlertKind(
     String id,
@@ -28,11 +27,9 @@ public record AlertKind(
     Function<AlertFacts, Stream<Hit>> hits) {
 
   /**
-   * What a kind of alert is found at.
-   *
-   * @param subject as of {@link org.failoverdashboard.alerting.api.Alert}, as are the others
-   * @param since when it began; null where only looking tells
-   */
+ * One match of an alert rule. The fields correspond to those of {@link org.failoverdashboard.alerting.api.Alert}.
+ * @param since when the condition began; null if unknown
+ */
   public record Hit(
       String subject,
       @Nullable String cluster,
@@ -40,7 +37,9 @@ public record AlertKind(
       List<String> tags,
       String summary,
       @Nullable Instant since) {
-    /** It is so now. */
+    /**
+ * Creates a match with an unknown start time.
+ */
     public Hit(
         String subject,
         @Nullable String cluster,
@@ -50,7 +49,9 @@ public record AlertKind(
       this(subject, cluster, region, tags, summary, null);
     }
 
-    /** About no cluster. */
+    /**
+ * Creates a match that is not about a cluster.
+ */
     static Hit of(String subject, @Nullable String region, String summary) {
       return new Hit(subject, null, region, List.of(), summary);
     }

@@ -35,11 +35,12 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody has to know. Every row is looked for once a second; docs/alerts.md is drawn from
- * them. Another kind is another row.
+ * Defines all alert rules. They are evaluated once per second, and docs/alerts.md is generated from them.
  */
 public final class AlertTable {
-  /** One message for all that fails with it. */
+  /**
+ * One notification covers all failures in the region.
+ */
   static final String REGION_LOST = "region-lost";
 
   public static final String DATABASE_AWAY = "control-database-away";
@@ -52,7 +53,9 @@ public final class AlertTable {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("HH:mm:ss 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-  /** People are told of these at once: each second counts for whoever cannot write. */
+  /**
+ * Sent without the grouping delay, because clients cannot write.
+ */
   static final Set<String> URGENT =
       Set.of("primary-lost", "failover-refused", APPROVAL_WAITS, "failover");
 
@@ -68,9 +71,8 @@ public final class AlertTable {
   private static final String CERTIFICATE_ENDS = "certificate-ends";
 
   /**
-   * What comes of the loss of a primary: whoever has that incident in hand looks after these too. A
-   * second primary is none of them, and an approval is somebody else's.
-   */
+ * Alerts that result from a primary failure and are acknowledged with its incident. Split brain is a separate problem, and an approval needs a different user.
+ */
   private static final Set<String> OF_INCIDENT =
       Set.of(
           "primary-lost",
@@ -84,31 +86,43 @@ public final class AlertTable {
 
   private static final Duration AT_ONCE = Duration.ZERO;
 
-  /** Most failovers are over by then, and are told as such: nobody is woken by what is mended. */
+  /**
+ * Most failovers finish within this time and then raise only a warning.
+ */
   private static final Duration TAKEN_OVER = Duration.ofMillis(500);
 
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
   private static final Duration FIVE_MINUTES = Duration.ofMinutes(5);
 
-  /** As the rules that others ship have them: CloudNativePG, pgmonitor, postgres_exporter. */
+  /**
+ * Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter.
+ */
   private static final Duration LONGEST_LAG = Duration.ofMinutes(5);
 
   private static final long MOST_LAG = 50L << 20;
   private static final Duration PAUSED = Duration.ofMinutes(15);
 
-  /** A probe asks for no more than a server has in memory. */
+  /**
+ * A probe reads only data that the server has in memory.
+ */
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(1);
 
   /** A synchronous standby on the other side of an ocean confirms within 300 ms. */
   private static final Duration LONGEST_COMMIT = Duration.ofMillis(500);
 
-  /** So long commits have to be stalled before that is an alert of its own. */
+  /**
+ * How long commits must be stalled before the stall gets its own alert.
+ */
   private static final Duration STALLED = Duration.ofSeconds(10);
 
-  /** Less than this nobody feels, however much more than usual it is. */
+  /**
+ * Smaller increases do not matter, however large they are relative to the baseline.
+ */
   private static final Duration NOTICED = Duration.ofMillis(20);
 
-  /** Observers say every second that they run. */
+  /**
+ * Instances send a heartbeat every second.
+ */
   private static final Duration MISSED = Duration.ofSeconds(30);
 
   private static final Set<NodeState> AWAY =
@@ -119,7 +133,9 @@ public final class AlertTable {
           NodeState.REJECTING,
           NodeState.STARTING);
 
-  /** A suspicion that lasts is one that nobody is left to prove. */
+  /**
+ * Includes a suspected failure: if it lasts, no standby is able to confirm it.
+ */
   private static final Set<Diagnosis.Kind> UNUSABLE =
       Set.of(
           Diagnosis.Kind.NO_PRIMARY,
@@ -140,190 +156,206 @@ public final class AlertTable {
               "primary-lost",
               CRITICAL,
               TAKEN_OVER,
-              "a primary is lost for certain, and nobody takes writes in its place",
-              "writes come through again",
-              "Usually a standby takes over within seconds. Where none may, failover-refused says"
-                  + " why.",
+              "a primary failure is confirmed and no node accepts writes",
+              "the cluster accepts writes again",
+              "Follow the failover on the cluster page. If it is blocked, the"
++ " failover-refused alert gives the reason.",
               incidents(
                   incident ->
                       isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
                   incident ->
-                      "The primary %s is lost, and nobody takes writes"
+                      "Primary %s has failed and the cluster does not accept writes"
                           .formatted(incident.oldPrimary()))),
           new AlertKind(
               "failover-refused",
               CRITICAL,
               AT_ONCE,
-              "a primary is lost, and the rules let nobody take over",
-              "somebody was promoted, or the primary is back",
-              "Read on the cluster's page what forbids it. Bring the primary back, or fail over by"
-                  + " force there and say what may be lost.",
+              "a primary has failed and a safety rule blocks the failover",
+              "a standby is promoted or the primary returns",
+              "Clients cannot write. Check the reason on the cluster page. Restore the"
++ " primary, or force a failover and accept the possible data loss.",
               incidents(
                   Predicate.not(AlertTable::onlyWatched),
                   incident -> incident.state() == Incident.State.BLOCKED,
                   incident ->
-                      "Nobody was promoted, %s: %s"
+                      "Failover is blocked (%s): %s"
                           .formatted(whoActs(incident), incident.phases().getLast().reason()))),
           new AlertKind(
               "not-replaced",
               CRITICAL,
               ONE_MINUTE,
-              "a cluster that is only watched has lost its primary, and whoever manages it has"
-                  + " promoted nobody",
-              "somebody was promoted, or the primary is back",
-              "See what that other program says: for Patroni, patronictl list and its log on each"
-                  + " host.",
+              "the primary of a monitor-only cluster has failed and its failover"
++ " manager has not promoted a standby",
+              "a standby is promoted or the primary returns",
+              "Clients cannot write. Check the cluster's failover manager. For Patroni,"
++ " run patronictl list and read the Patroni log on each host.",
               incidents(
                   AlertTable::onlyWatched,
                   incident -> incident.state() == Incident.State.BLOCKED,
                   incident ->
-                      "The primary %s is lost, and whoever manages the cluster has promoted nobody"
+                      "Primary %s has failed and the external failover manager has not promoted a standby"
                           .formatted(incident.oldPrimary()))),
           new AlertKind(
               APPROVAL_WAITS,
               CRITICAL,
               AT_ONCE,
-              "a failover was ordered that can lose data, and waits for a second person",
-              "somebody has approved or refused it, or its time is over",
-              "Every page of the dashboard shows it: see what would be lost, and answer. Nothing is"
-                  + " done before that, and nothing at all when its time is over.",
+              "a requested failover can lose data and awaits approval by a second user",
+              "the request is approved, rejected or expired",
+              "The failover does not start without approval. Open any dashboard page,"
++ " review the possible data loss, and approve or reject the request before"
++ " it expires.",
               AlertTable::unapproved),
           new AlertKind(
               "switchover-called-off",
               WARNING,
               AT_ONCE,
-              "a switchover at a set time did not take place",
-              "another one is set, or an hour has passed",
-              "The cluster is as it was before. See to what was in the way, and set another time on"
-                  + " the cluster's page.",
+              "a scheduled switchover did not run",
+              "another switchover is scheduled, or one hour has passed",
+              "The cluster is unchanged. Fix the cause, then schedule the switchover"
++ " again on the cluster page.",
               AlertTable::calledOff),
           new AlertKind(
               "failover",
               WARNING,
               AT_ONCE,
-              "a standby took over from a lost primary",
+              "a standby was promoted after a primary failure",
               "every standby streams from the new primary",
-              "Look at the incident's report: what may be lost, and why the primary failed. Its"
-                  + " server comes back as a standby where the program can see to it.",
+              "Check the incident report for the cause and any data loss. Rejoin the"
++ " former primary as a standby if it does not rejoin automatically.",
               incidents(incident -> incident.rtoMs() != null, AlertTable::tookOver)),
           new AlertKind(
               NO_PRIMARY,
               CRITICAL,
               ONE_MINUTE,
-              "no primary can be used, though none is known to be lost",
-              "there is one again",
-              "See on the cluster's page what each server says: one may be starting, full, or"
-                  + " refuse the program. Where no standby answers either, nobody can prove the"
-                  + " loss, and nothing is done by itself: bring the primary or a standby back.",
+              "no primary is usable, but no failure is confirmed",
+              "a primary is usable again",
+              "Clients may be unable to write. Check each node on the cluster page: it"
++ " may be starting, out of connections, or rejecting the monitoring user."
++ " If no standby responds either, the failure cannot be confirmed and no"
++ " automatic failover starts. Restore the primary or a standby.",
               diagnosed(UNUSABLE::contains)),
           new AlertKind(
               "two-primaries",
               CRITICAL,
               Duration.ofSeconds(3),
-              "two servers of a cluster take writes",
-              "one does",
-              "Keep clients from one of them, and name the primary on the cluster's page. Rows of"
-                  + " the other one have to be saved by hand.",
+              "two nodes of a cluster accept writes (split brain)",
+              "only one node accepts writes",
+              "Data can diverge. Block client access to one node and select the correct"
++ " primary on the cluster page. Recover rows written to the other node"
++ " manually.",
               diagnosed(Diagnosis.Kind.TWO_PRIMARIES::equals)),
           new AlertKind(
               WRITES_STALLED,
               CRITICAL,
               STALLED,
-              "a primary answers, and commits do not come through",
-              "they do",
-              "Where commits wait for standbys, bring one back or take it out of"
-                  + " synchronous_standby_names. Otherwise look at the primary's disk.",
+              "a primary responds but commits do not complete",
+              "commits complete again",
+              "Clients cannot commit. If commits are waiting for a synchronous standby,"
++ " restore it or remove it from synchronous_standby_names. Otherwise check"
++ " the primary's disk.",
               diagnosed(STALLS::contains)),
           new AlertKind(
               NO_STANDBY,
               CRITICAL,
               ONE_MINUTE,
-              "a primary is left without any standby that streams",
-              "one streams",
-              "Bring a standby back before the primary fails: there is nobody to take over.",
+              "a primary has no streaming standby",
+              "a standby is streaming",
+              "If the primary fails now, no up-to-date standby can replace it. Restore"
++ " a standby.",
               clusters(AlertTable::alone)),
           new AlertKind(
               STANDBY_AWAY,
               WARNING,
               FIVE_MINUTES,
-              "a standby outside of closed regions does not answer or does not stream, and another"
-                  + " one does",
-              "all stream",
-              "See on the cluster's page what it says, and in its log why.",
+              "a standby outside evacuated regions is unavailable or not streaming,"
++ " while another is streaming",
+              "all standbys are streaming",
+              "Redundancy is reduced. Check the standby's state on the cluster page and"
++ " its PostgreSQL log.",
               AlertTable::standbysAway),
           new AlertKind(
               LAG,
               WARNING,
               ONE_MINUTE,
-              "a standby outside of closed regions replays more than 5 min or 50 MB behind",
-              "it has caught up",
-              "Look for long queries on the standby, a slow disk, or a way too narrow for what the"
-                  + " primary writes. Silence it for standbys that are delayed on purpose.",
+              "a standby outside evacuated regions has a replay lag of more than 5 min"
++ " or 50 MB",
+              "the standby catches up",
+              "The standby serves stale data and takes longer to promote. Check for"
++ " long queries on the standby, a slow disk or insufficient network"
++ " bandwidth. Silence this alert for intentionally delayed standbys.",
               AlertTable::lagging),
           new AlertKind(
               SLOW,
               WARNING,
               ONE_MINUTE,
-              "a primary takes more than a second to answer a probe",
-              "it answers faster",
-              "Look at the load of its machine, and at the network between.",
+              "a primary takes more than 1 s to respond to a probe",
+              "the primary responds within 1 s",
+              "Client queries may be slow too. Check the load on the primary's host and"
++ " the network path to it.",
               clusters(AlertTable::slow)),
           new AlertKind(
               SLOW_COMMITS,
               WARNING,
               ONE_MINUTE,
-              "every small write that the program tries takes a primary more than 500 ms to commit",
-              "they take less",
-              "Look at the primary's disk, and where commits wait for standbys at theirs and at the"
-                  + " way to them: write_lag and flush_lag in pg_stat_replication say which it is.",
+              "every write probe on a primary takes more than 500 ms to commit",
+              "commits take at most 500 ms",
+              "Client writes are slow. Check the primary's disk. With synchronous"
++ " replication, also check write_lag and flush_lag in pg_stat_replication"
++ " for a slow network or standby disk.",
               clusters(AlertTable::slowCommits)),
           new AlertKind(
               SLOWER_THAN_USUAL,
               WARNING,
               FIVE_MINUTES,
-              "a primary takes three times as long to answer probes, or to commit a small write, as"
-                  + " at the same hour of the last days, and 20 ms more",
-              "it is as fast as usual",
-              "Compare with other days on the cluster's page: a new release, a job that runs at"
-                  + " another time, a neighbour on its machine or a longer way may be the cause.",
+              "a primary's probe or commit latency is more than three times, and 20 ms"
++ " above, its level at the same hour on recent days",
+              "latency returns to normal",
+              "Clients may see higher latency. Compare with previous days on the"
++ " cluster page. Common causes are a new release, a rescheduled job, other"
++ " load on the host or a network change.",
               clusters(AlertTable::slowerThanUsual)),
           new AlertKind(
               REGION_LOST,
               CRITICAL,
               Duration.ofSeconds(2),
-              "no server of an open region answers, two at least that nobody works on, and those of"
-                  + " another one do",
-              "one answers",
-              "One message tells of all clusters there. What is still critical after five minutes"
-                  + " comes by itself.",
+              "no node in a region responds while another region does; the region is"
++ " not evacuated and has at least two nodes that are not in maintenance",
+              "a node in the region responds",
+              "Check on the overview that each affected cluster has a primary. This"
++ " notification covers all of them. Alerts that are still critical after"
++ " five minutes are sent separately.",
               AlertTable::lostRegions),
           new AlertKind(
               "storm-brake",
               CRITICAL,
               AT_ONCE,
-              "so many clusters fail together that the program holds back all failovers",
-              "the brake is off",
-              "Look first whether the network of the observers is at fault. If not, take the brake"
-                  + " off on the overview.",
+              "so many clusters fail at once that the mass-failover circuit breaker trips",
+              "the circuit breaker is reset",
+              "Failed primaries are not being replaced. First check the network of the"
++ " Failover Dashboard instances. If the failures are real, reset the"
++ " circuit breaker on the overview.",
               seen ->
                   Stream.ofNullable(seen.storm())
                       .map(storm ->
-                          Hit.of("fleet", null, "No automatic failover: " + storm.sentence()))),
+                          Hit.of("fleet", null, "The mass-failover circuit breaker has suspended automatic"
++ " failover: " + storm.sentence()))),
           new AlertKind(
               NOT_READY,
               WARNING,
               FIVE_MINUTES,
-              "a lost primary would not be replaced, though automatic failover is not paused",
-              "it would be",
-              "The page Readiness says what stands in the way, and how to mend it.",
+              "a cluster is not ready for failover, and automatic failover is not paused",
+              "the cluster is ready",
+              "A failed primary would not be replaced automatically. The Readiness page"
++ " lists the problems and how to fix them.",
               AlertTable::notReady),
           new AlertKind(
               CERTIFICATE_ENDS,
               WARNING,
               AT_ONCE,
-              "the certificate of a server ends within 30 days",
-              "it was replaced",
-              "Put a new one in place, and reload the server.",
+              "a node's TLS certificate expires within 30 days",
+              "the certificate is replaced",
+              "Clients that verify the certificate cannot connect after it expires."
++ " Install a new certificate and reload PostgreSQL.",
               clusters(watched ->
                   Stream.ofNullable(watched.readiness())
                       .flatMap(it -> it.findings().stream())
@@ -334,9 +366,10 @@ public final class AlertTable {
               "paused",
               WARNING,
               PAUSED,
-              "automatic failover of a cluster is paused for more than 15 minutes",
-              "it is resumed",
-              "Resume it on the cluster's page once the work is done.",
+              "automatic failover has been paused for more than 15 minutes",
+              "automatic failover is resumed",
+              "A failed primary would not be replaced automatically. Resume automatic"
++ " failover on the cluster page when the maintenance is complete.",
               clusters(watched ->
                   Optional.of(watched)
                       .filter(it -> it.view().paused())
@@ -345,9 +378,10 @@ public final class AlertTable {
               "observer-lost",
               WARNING,
               AT_ONCE,
-              "an observer has not been heard for 30 s",
-              "it runs again, or ten minutes have passed",
-              "See whether its host and the program there run.",
+              "a Failover Dashboard instance has sent no heartbeat for 30 s",
+              "the instance returns, or ten minutes have passed",
+              "Fewer instances are available to confirm a failure. Check the instance's"
++ " host and its Failover Dashboard service.",
               seen ->
                   seen.observers().stream()
                       .filter(observer -> observer.age().compareTo(MISSED) > 0)
@@ -355,48 +389,51 @@ public final class AlertTable {
                           Hit.of(
                               "observer " + observer.name(),
                               null,
-                              "The observer %s is gone".formatted(observer.name())))),
+                              "Failover Dashboard instance %s is unresponsive".formatted(observer.name())))),
           new AlertKind(
               "redis-away",
               WARNING,
               ONE_MINUTE,
-              "Redis does not answer",
-              "it answers",
-              "Watching and failover go on. Pages of one observer show no more what others see.",
+              "Redis is unavailable",
+              "Redis is available",
+              "Monitoring and failover continue, but instances no longer share live"
++ " status. Check the Redis server and the network path to it.",
               seen ->
                   seen.sharing()
                       ? Stream.empty()
-                      : Stream.of(Hit.of("fleet", null, "Redis does not answer"))),
+                      : Stream.of(Hit.of("fleet", null, "Redis is unavailable"))),
           new AlertKind(
               DATABASE_AWAY,
               CRITICAL,
               ONE_MINUTE,
-              "the control database does not answer",
-              "it answers",
-              "Bring it back first: until then no primary is replaced. The observer"
-                  + " that led tells all channels, whatever routes and silences say. Other observers"
-                  + " that do not hear it either tell them after three minutes.",
-              // It could not be stored: AwayNotice tells it from memory.
+              "the control database is unavailable",
+              "the control database is available",
+              "Failover requires the control database. Restore it first. This alert"
++ " goes to all channels, regardless of routes and silences. Other"
++ " instances send it after three minutes if they have also lost contact"
++ " with the leader instance.",
+              // This alert cannot be stored, so a separate notifier sends it from memory.
               _ -> Stream.empty()),
           new AlertKind(
               "history-not-written",
               WARNING,
               ONE_MINUTE,
-              "the control database takes no events",
-              "it takes them",
-              "Look at its disk and its log. Events wait in the journal meanwhile.",
+              "events cannot be written to the control database",
+              "events are written again",
+              "Events are buffered in the local journal. Check the control database's"
++ " disk space and log.",
               seen ->
                   seen.storing()
                       ? Stream.empty()
-                      : Stream.of(Hit.of("fleet", null, "History is not written"))),
+                      : Stream.of(Hit.of("fleet", null, "History cannot be written to the control database"))),
           new AlertKind(
               "not-told",
               WARNING,
               AT_ONCE,
-              "a channel twice in a row did not take what it was sent; the others are told",
-              "it takes that, or a test, or nothing waits for it any more",
-              "The page Alerts says what it answered. Nothing is lost: it is tried again, after a"
-                  + " minute at the latest.",
+              "delivery to a channel fails twice in a row; the other channels are notified",
+              "a retry or a test succeeds, or no notification is pending",
+              "Notifications to this channel are delayed and retried automatically."
++ " Check the error on the Alerts page, fix the channel and send a test.",
               seen ->
                   seen.channels().stream()
                       .filter(channel -> channel.failures() > 1)
@@ -404,10 +441,12 @@ public final class AlertTable {
                           Hit.of(
                               "channel " + channel.name(),
                               null,
-                              "The channel %s does not take what it is sent. %s"
+                              "Delivery to channel %s is failing. %s"
                                   .formatted(channel.name(), channel.trouble())))));
 
-  /** Whether an alert belongs to an incident: whoever has the one in hand looks after the other. */
+  /**
+ * Whether an alert belongs to an incident, so that both are acknowledged together.
+ */
   public static boolean comesOf(Incident incident, Alert alert) {
     return isOfIncident(alert.kind())
         && incident.cluster().equals(alert.cluster())
@@ -418,15 +457,16 @@ public final class AlertTable {
     return OF_INCIDENT.contains(kind);
   }
 
-  /** What to do about an alert of that kind; empty for a kind of another version. */
+  /**
+ * Returns the recommended action, or empty if this version does not know the kind.
+ */
   public static Optional<String> remedy(String kind) {
     return ROWS.stream().filter(row -> row.id().equals(kind)).map(AlertKind::remedy).findFirst();
   }
 
   /**
-   * Whether it can be seen that an alert is over: no server may have been asked yet, and one that
-   * does not answer may be worse off than before.
-   */
+ * Whether there is enough data to resolve the alert. A node may not have been probed yet, and an unresponsive node has not necessarily recovered.
+ */
   static boolean isKnown(Alert alert, AlertFacts seen) {
     return alert.kind().equals(REGION_LOST)
         ? isHeardOf(alert.region(), seen)
@@ -449,7 +489,7 @@ public final class AlertTable {
           watched.diagnosis() == Diagnosis.Kind.HEALTHY
               || watched.diagnosis() == Diagnosis.Kind.DEGRADED
               || watched.diagnosis() == Diagnosis.Kind.FOLLOWING;
-      // It remembers no node; its sentence names the one that it is about.
+      // An alert has no node field, so the stored summary identifies the standby.
       case LAG ->
           watched
               .standbys()
@@ -459,7 +499,9 @@ public final class AlertTable {
     };
   }
 
-  /** Who sees no region any more would take each for one that is back. */
+  /**
+ * Prevents an instance that has lost contact with all regions from resolving the alert.
+ */
   private static boolean isHeardOf(@Nullable String region, AlertFacts seen) {
     List<NodeView> there =
         seen.clusters().stream()
@@ -486,13 +528,17 @@ public final class AlertTable {
     return incidents(any -> true, wanted, told);
   }
 
-  /** Another program decides about it, and needs its time for that. */
+  /**
+ * Whether an external manager handles failover, which takes it some time.
+ */
   private static boolean onlyWatched(WatchedCluster watched) {
     Readiness readiness = watched.readiness();
     return readiness != null && readiness.watchedOnly();
   }
 
-  /** Of failovers alone: a switchover was ordered, and a drill is meant. */
+  /**
+ * Matches failovers only, because switchovers and drills are intentional.
+ */
   private static Function<AlertFacts, Stream<Hit>> incidents(
       Predicate<WatchedCluster> of, Predicate<Incident> wanted, Function<Incident, String> told) {
     return clusters(watched ->
@@ -507,7 +553,9 @@ public final class AlertTable {
                     .since(lostAt(incident).orElse(null))));
   }
 
-  /** In no region: that it is lost explains nothing here, and would hold this back. */
+  /**
+ * These alerts have no region, so that a region failure does not suppress them.
+ */
   private static Stream<Hit> unapproved(AlertFacts seen) {
     return each(
         seen,
@@ -516,14 +564,14 @@ public final class AlertTable {
         (watched, order) ->
             watched.hit(
                 null,
-                "%s ordered a failover that can lose data, and a second person has to approve it%s"
+                "%s requested a failover that can lose data. A second user must approve it%s"
                     .formatted(order.orderedBy().name(), until(order.approval()))));
   }
 
   private static String until(Operation.@Nullable Approval approval) {
     return approval == null
         ? ""
-        : " until " + MOMENT.format(approval.until()) + ": " + approval.loss();
+        : " by " + MOMENT.format(approval.until()) + ": " + approval.loss();
   }
 
   private static Stream<Hit> calledOff(AlertFacts seen) {
@@ -533,11 +581,13 @@ public final class AlertTable {
         Appointment::cluster,
         (watched, one) ->
             watched.hit(
-                "The switchover that was set for %s did not take place: %s"
+                "The switchover scheduled for %s did not run: %s"
                     .formatted(MOMENT.format(one.beginsAt()), one.outcome())));
   }
 
-  /** One of each cluster. */
+  /**
+ * Returns at most one match per cluster.
+ */
   private static <T> Stream<Hit> each(
       AlertFacts seen,
       List<T> all,
@@ -553,39 +603,43 @@ public final class AlertTable {
 
   private static String whoActs(Incident blocked) {
     return blocked.actsAt() == null
-        ? "an operator has to decide"
-        : "the program fails over by itself at " + SECOND.format(blocked.actsAt());
+        ? "operator action required"
+        : "automatic failover starts at " + SECOND.format(blocked.actsAt());
   }
 
   private static boolean isOpen(Incident incident) {
     return incident.state() == Incident.State.RUNNING || incident.state() == Incident.State.BLOCKED;
   }
 
-  /** When it was proved that nobody can use the primary; empty until then. */
+  /**
+ * Returns when the primary failure was confirmed, or empty if it has not been.
+ */
   public static Optional<Instant> lostAt(Incident incident) {
     return incident.reached(IncidentPhase.CONFIRMED);
   }
 
   private static String tookOver(Incident incident) {
-    return "%s took over from %s: %s without writes, %s"
+    return "%s replaced %s as primary: %s without writes, %s"
         .formatted(
             incident.newPrimary(),
-            // Whoever told the beginning may have died before that was stored.
-            Objects.requireNonNullElse(incident.oldPrimary(), "the lost primary"),
+            // An instance may have crashed before it stored the start of the incident.
+            Objects.requireNonNullElse(incident.oldPrimary(), "the failed node"),
             Amounts.time(Duration.ofMillis(Objects.requireNonNullElse(incident.rtoMs(), 0L))),
             lost(incident));
   }
 
-  /** Known is only what was missing when the old primary was seen last. */
+  /**
+ * The loss is a lower bound, based on the last successful probe of the former primary.
+ */
   private static String lost(Incident incident) {
     Long lost = incident.rpoBytes();
     if (lost != null && lost > 0) {
       return "at least " + Amounts.bytes(lost) + " may be lost";
     }
     if (Boolean.FALSE.equals(incident.lossExcluded())) {
-      return "it is not proved that nothing is lost";
+      return "data loss cannot be ruled out";
     }
-    return lost == null ? "what is lost is not known" : "nothing lost";
+    return lost == null ? "data loss unknown" : "no data lost";
   }
 
   private static Optional<Hit> alone(WatchedCluster watched) {
@@ -597,7 +651,7 @@ public final class AlertTable {
     return left
         ? Optional.of(
             watched.at(
-                standbys.getFirst().name(), "No standby is left: " + names(standbys) + " gone"))
+                standbys.getFirst().name(), "No standby is streaming: " + names(standbys) + " unavailable"))
         : Optional.empty();
   }
 
@@ -609,7 +663,7 @@ public final class AlertTable {
   private static Optional<Hit> standbyAway(WatchedCluster watched, Set<String> closed) {
     List<NodeView> away = away(watched).filter(it -> !closed.contains(it.region())).toList();
     return !away.isEmpty() && watched.standbys().anyMatch(WatchedCluster::streams)
-        ? Optional.of(watched.at(away.getFirst().name(), "Standby away: " + names(away)))
+        ? Optional.of(watched.at(away.getFirst().name(), "Standby unavailable: " + names(away)))
         : Optional.empty();
   }
 
@@ -622,11 +676,13 @@ public final class AlertTable {
     return seen.clusters().stream().flatMap(watched -> notReady(watched, lost).stream());
   }
 
-  /** Where a standby is in a lost region, that explains it. */
+  /**
+ * Attributes the alert to a failed region if an unavailable standby is there.
+ */
   private static Optional<Hit> notReady(WatchedCluster watched, Set<String> lost) {
     return Optional.ofNullable(watched.readiness())
         .filter(it -> !it.ready() && !it.watchedOnly() && !watched.view().paused())
-        .map(it -> "Not ready to lose its primary. " + it.unmet().getFirst().consequence())
+        .map(it -> "Not ready for failover. " + it.unmet().getFirst().consequence())
         .map(summary ->
             away(watched)
                 .filter(node -> lost.contains(node.region()))
@@ -635,7 +691,9 @@ public final class AlertTable {
                 .orElseGet(() -> watched.hit(summary)));
   }
 
-  /** Whoever is switched on again in a region that was emptied catches up first. */
+  /**
+ * Skips evacuated regions, where restarted standbys need time to catch up.
+ */
   private static Stream<Hit> lagging(AlertFacts seen) {
     return seen.clusters().stream()
         .flatMap(watched ->
@@ -656,10 +714,12 @@ public final class AlertTable {
         .map(NodeView::roundTrip)
         .filter(roundTrip -> roundTrip.compareTo(LONGEST_ANSWER) > 0)
         .map(roundTrip ->
-            watched.hit("The primary takes %s to answer".formatted(Amounts.time(roundTrip))));
+            watched.hit("The primary takes %s to respond".formatted(Amounts.time(roundTrip))));
   }
 
-  /** Those that take longer than the limit for stalls are slow as well, until it is a stall. */
+  /**
+ * Stalled commits count as slow until they get their own alert.
+ */
   private static Optional<Hit> slowCommits(WatchedCluster watched) {
     Duration commit = watched.commit();
     return commit == null || commit.compareTo(LONGEST_COMMIT) <= 0 || isStalled(watched)
@@ -677,7 +737,9 @@ public final class AlertTable {
             .isPresent();
   }
 
-  /** With no figure of now: it would be told anew each second. */
+  /**
+ * Omits the current latency, which would change the summary every second.
+ */
   private static Optional<Hit> slowerThanUsual(WatchedCluster watched) {
     Usual usual = watched.usual();
     if (usual == null) {
@@ -687,7 +749,7 @@ public final class AlertTable {
     if (isMuchMore(answer, usual.latency())) {
       return Optional.of(
           watched.hit(
-              "The primary takes more than three times its usual %d ms to answer"
+              "The primary takes more than three times its usual %d ms to respond"
                   .formatted(ms(usual.latency()))));
     }
     Duration commit = usual.commit();
@@ -721,7 +783,9 @@ public final class AlertTable {
         .collect(Collectors.joining(", "));
   }
 
-  /** Who sees no region at all is blind, and knows of none that it is lost. */
+  /**
+ * Reports nothing if no region responds, because this instance is then probably isolated.
+ */
   private static Stream<Hit> lostRegions(AlertFacts seen) {
     Map<String, List<NodeView>> regions =
         regions(seen.clusters().stream().map(WatchedCluster::view));
@@ -732,7 +796,9 @@ public final class AlertTable {
         .map(region -> lost(region.getKey(), seen));
   }
 
-  /** The regions of which most servers do not answer: the others may follow in a moment. */
+  /**
+ * Returns the regions in which most nodes are unresponsive; the rest may fail shortly.
+ */
   public static Set<String> doubtful(List<ClusterView> clusters) {
     return regions(clusters.stream()).entrySet().stream()
         .filter(region -> unattended(region).count() > 1)
@@ -748,7 +814,9 @@ public final class AlertTable {
         .collect(Collectors.groupingBy(NodeView::region, TreeMap::new, Collectors.toList()));
   }
 
-  /** Its servers without those that somebody works on, and may have switched off. */
+  /**
+ * Returns the region's nodes that are not in maintenance.
+ */
   private static Stream<NodeView> unattended(Map.Entry<String, List<NodeView>> region) {
     return region.getValue().stream().filter(node -> node.state() != NodeState.MAINTENANCE);
   }
@@ -768,7 +836,7 @@ public final class AlertTable {
     return Hit.of(
         "region " + region,
         region,
-        "The region %s is lost, with servers of %d clusters: %s"
+        "Region %s is unavailable. Affected clusters (%d): %s"
             .formatted(region, clusters.size(), some(clusters)));
   }
 
@@ -776,7 +844,9 @@ public final class AlertTable {
     return some(nodes.stream().map(NodeView::name).toList());
   }
 
-  /** As many as fit on a phone. */
+  /**
+ * Joins names, truncated to fit a phone notification.
+ */
   static String some(List<String> names) {
     String first = names.stream().limit(NAMED).collect(Collectors.joining(", "));
     return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;
@@ -784,7 +854,7 @@ public final class AlertTable {
 
   private static String sentence(String evidence) {
     return evidence.isEmpty()
-        ? "Something is wrong"
+        ? "The cluster is unhealthy"
         : evidence.substring(0, 1).toUpperCase(Locale.ROOT) + evidence.substring(1);
   }
 }

@@ -5,10 +5,7 @@ import java.util.Set;
 import org.failoverdashboard.alerting.api.ChannelType;
 
 /**
- * All that is needed to send something; kept sealed, and in no log.
- *
- * @param address as of {@link org.failoverdashboard.alerting.api.ChannelForm}, as are the others;
- *     empty where that was left out
+ * A channel's address and credentials, which are stored encrypted and never logged. The fields correspond to those of {@link org.failoverdashboard.alerting.api.ChannelForm}; omitted ones are empty.
  */
 public record ChannelTarget(
     ChannelType type, String address, String secret, String user, String sender, List<String> to) {
@@ -16,7 +13,9 @@ public record ChannelTarget(
     to = List.copyOf(to);
   }
 
-  /** Whether nobody hears of alerts there who did not hear of them at that other one. */
+  /**
+ * Whether every recipient of this target is also a recipient of the other.
+ */
   public boolean isHeardBySame(ChannelTarget other) {
     return other.hearers().containsAll(hearers());
   }

@@ -8,13 +8,14 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 
 /**
- * What one channel is told at once: what began together, and the same again when it is over.
- *
- * @param id stays the same from the beginning to the end; receivers know the two by it
- * @param alerts the most urgent first
+ * One notification to a channel, covering alerts that opened together.
+ * @param id stays the same from opening to resolution, so that receivers can correlate them
+ * @param alerts most urgent first
  */
 public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
-  /** Why it is told. */
+  /**
+ * The reason for sending a notification.
+ */
   public enum Occasion {
     BEGUN,
     STILL_OPEN,
@@ -44,7 +45,9 @@ public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
     return occasion == Occasion.OVER;
   }
 
-  /** The cluster it is about; empty when there are several, or none. */
+  /**
+ * Returns the affected cluster, or empty if there are several or none.
+ */
   public Optional<String> cluster() {
     List<String> clusters =
         alerts.stream().map(alert -> String.valueOf(alert.cluster())).distinct().toList();
@@ -53,21 +56,25 @@ public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
         : Optional.empty();
   }
 
-  /** All that fits on a phone's lock screen: what is worst. */
+  /**
+ * Returns a one-line summary of the most urgent alert.
+ */
   public String headline() {
     String begins =
         switch (occasion) {
           case BEGUN -> severity() == Severity.CRITICAL ? "Critical: " : "Warning: ";
           case STILL_OPEN -> "Still open: ";
-          case IN_HAND -> "In hand: ";
-          case OVER -> "Over: ";
+          case IN_HAND -> "Acknowledged: ";
+          case OVER -> "Resolved: ";
         };
     Alert first = alerts.getFirst();
     int more = isRegion(first) ? 0 : alerts.size() - 1;
     return begins + sentence(first) + (more > 0 ? " (and " + more + " more)" : "");
   }
 
-  /** Each alert for itself. */
+  /**
+ * Returns one line per alert.
+ */
   public List<String> lines() {
     return alerts.stream().map(Notice::sentence).toList();
   }

@@ -13,22 +13,27 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 
 /**
- * A notice in the form of whoever takes it. What people wrote stays text: nothing in it is markup.
- *
- * @param root where people reach the dashboard; empty when nobody said
+ * Formats a notification for each channel type. User text is never interpreted as markup.
+ * @param root the public URL of the dashboard; empty if not configured
  */
 public record NoticeBodies(String root) {
   private static final String NAME = "Failover Dashboard";
 
-  /** More are named in no message. */
+  /**
+ * The maximum number of alerts listed in a message.
+ */
   private static final int MOST_LINES = 20;
 
   private static final int PAGERDUTY_SUMMARY = 1_024;
 
-  /** As an Alertmanager writes that something has not ended. */
+  /**
+ * Alertmanager's end time for an alert that is still firing.
+ */
   private static final String NEVER = "0001-01-01T00:00:00Z";
 
-  /** An open alert is over when it was not sent for so long, as Prometheus has it: 4 times. */
+  /**
+ * An alert expires after four missed resend intervals, as in Prometheus.
+ */
   private static final Duration KEPT = Duration.ofMinutes(4);
 
   private static final String RED = "#c62828";
@@ -36,9 +41,9 @@ public record NoticeBodies(String root) {
   private static final String GREEN = "#2e7d32";
 
   /**
-   * @param channel its name
-   * @return what becomes JSON; of a mail there is none
-   */
+ * @param channel the channel name
+ * @return the JSON body; not available for email
+ */
   public Object of(Notice notice, ChannelTarget target, String channel, Instant now) {
     return switch (target.type()) {
       case ALERTMANAGER -> notice.alerts().stream().map(alert -> posted(alert, now)).toList();
@@ -46,11 +51,13 @@ public record NoticeBodies(String root) {
       case SLACK -> slack(notice);
       case TEAMS -> teams(notice);
       case WEBHOOK -> webhook(notice, channel);
-      case EMAIL -> throw new IllegalArgumentException("a mail has no JSON");
+      case EMAIL -> throw new IllegalArgumentException("Email notifications have no JSON body");
     };
   }
 
-  /** Where to look; the page of the cluster, or of all alerts. */
+  /**
+ * Returns the URL of the cluster page, or of the alerts page.
+ */
   public String link(Notice notice) {
     return root.isEmpty()
         ? ""
@@ -61,7 +68,9 @@ public record NoticeBodies(String root) {
     return "/clusters/" + cluster;
   }
 
-  /** What happened, and below it what to do; for people. */
+  /**
+ * Returns the alert summaries followed by the recommended actions.
+ */
   public List<String> text(Notice notice) {
     List<String> lines = new ArrayList<>(notice.lines().stream().limit(MOST_LINES).toList());
     if (notice.alerts().size() > MOST_LINES) {
@@ -78,7 +87,9 @@ public record NoticeBodies(String root) {
     return lines;
   }
 
-  /** An alert as an Alertmanager takes it: by its labels it knows it from every observer. */
+  /**
+ * Formats an alert for Alertmanager, which deduplicates by labels across instances.
+ */
   private Map<String, Object> posted(Alert alert, Instant now) {
     Map<String, Object> posted = new LinkedHashMap<>();
     posted.put("labels", labels(alert));
@@ -157,7 +168,9 @@ public record NoticeBodies(String root) {
         : root + (alert.cluster() == null ? "/alerts" : clusterPath(alert.cluster()));
   }
 
-  /** The three actions of its Events API v2. */
+  /**
+ * Returns the PagerDuty Events API v2 action.
+ */
   private static String action(Notice notice) {
     return switch (notice.occasion()) {
       case BEGUN, STILL_OPEN -> "trigger";
@@ -189,7 +202,9 @@ public record NoticeBodies(String root) {
     return text.length() <= most ? text : text.substring(0, most - 1) + "…";
   }
 
-  /** Of its markup only what is between less and greater does more than to style a word. */
+  /**
+ * Escapes angle brackets, which Slack uses for links and mentions.
+ */
   private Map<String, Object> slack(Notice notice) {
     String link = link(notice);
     Map<String, Object> attachment = new LinkedHashMap<>();
@@ -206,7 +221,9 @@ public record NoticeBodies(String root) {
         "text", escaped(notice.headline()), "mrkdwn", false, "attachments", List.of(attachment));
   }
 
-  /** For Slack as for HTML; both want these three, and Slack wants no other. */
+  /**
+ * Escapes text for Slack and HTML. Slack supports only these three entities.
+ */
   public static String escaped(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
@@ -215,7 +232,9 @@ public record NoticeBodies(String root) {
     return notice.isOver() ? GREEN : notice.severity() == Severity.CRITICAL ? RED : AMBER;
   }
 
-  /** In text runs, which unlike text blocks know no Markdown. */
+  /**
+ * Uses text runs because, unlike text blocks, they do not interpret Markdown.
+ */
   private Map<String, Object> teams(Notice notice) {
     Map<String, Object> card = new LinkedHashMap<>();
     card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");

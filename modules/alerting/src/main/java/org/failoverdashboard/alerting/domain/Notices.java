@@ -26,12 +26,10 @@ import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * What each channel has to be told now, by what it was told before. So whoever sends next goes on
- * where the last one ended, and what a channel could not take comes as it stands by then.
- *
- * @param alerts all that last, and those over of which somebody may still have to hear
- * @param silences with work on clusters, as {@link #silences} has it, and those that have ended
- * @param doubtful codes of regions that may be about to be lost: what fails there waits for that
+ * Determines which notifications are due for each channel. The result depends on stored delivery records, so a new leader instance continues where the last one stopped, and a retry sends the current state.
+ * @param alerts open alerts, and resolved alerts that may still need a notification
+ * @param silences includes expired silences and those for maintenance; see {@link #silences}
+ * @param doubtful regions that may be failing; their alerts wait to be grouped
  */
 public record Notices(
     List<Alert> alerts,
@@ -40,22 +38,34 @@ public record Notices(
     Set<String> doubtful,
     Instant now) {
 
-  /** What fails together is told together. */
+  /**
+ * The window for grouping alerts into one notification.
+ */
   static final Duration GATHERED = Duration.ofSeconds(5);
 
-  /** So long a lost region explains what else is wrong there, and the way back from it. */
+  /**
+ * How long a region failure, or the recovery from it, suppresses other alerts there.
+ */
   static final Duration EXPLAINED = Duration.ofMinutes(5);
 
-  /** So long the work on a node explains the warnings of its cluster. */
+  /**
+ * How long node maintenance silences the cluster's warnings.
+ */
   private static final Duration WORK = Duration.ofDays(1);
 
-  /** Of what was over before anybody could be told, so long. */
+  /**
+ * How long an alert that resolved before delivery is still sent.
+ */
   public static final Duration LATE = Duration.ofDays(1);
 
-  /** An Alertmanager takes for over what it does not hear of again. */
+  /**
+ * Alertmanager resolves alerts that are not resent.
+ */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
-  /** Those that somebody ordered, and one for the warnings of each cluster with a node in work. */
+  /**
+ * Returns the user-created silences plus one for the warnings of each node in maintenance.
+ */
   public static List<Silence> silences(List<Silence> ordered, List<Cluster> clusters) {
     return Stream.concat(
             ordered.stream(),
@@ -67,15 +77,16 @@ public record Notices(
         .toList();
   }
 
-  /** Whether somebody ordered it: work has an id that is made of its node's. */
+  /**
+ * Whether a user created the silence. Maintenance silences have name-based UUIDs.
+ */
   public static boolean isOrdered(Silence silence) {
     return silence.id().version() != 3;
   }
 
   /**
-   * Whoever forgets to say that the work is done would otherwise hear of no warning ever again.
-   * What an inventory declares without a word is meant to last.
-   */
+ * The silence expires, so that forgotten maintenance does not hide warnings forever. Maintenance that is declared in an inventory document has no expiry.
+ */
   private static Silence maintenance(String cluster, Node node) {
     HandsOff said = node.maintainedBy();
     Instant since = said == null ? Instant.EPOCH : said.since();
@@ -90,15 +101,16 @@ public record Notices(
         said == null ? "" : said.reason());
   }
 
-  /** Of a channel that took whatever it was sent. */
+  /**
+ * Returns the due notifications for a channel that has rejected none.
+ */
   public List<Notice> due(Channel channel) {
     return due(channel, Map.of());
   }
 
   /**
-   * @param refused alerts that it did not take as they were told, with the id of that notice: it is
-   *     told of them apart, so that they stand in the way of no other
-   */
+ * @param refused maps rejected alerts to their notification ids; they are sent separately so that they do not block other alerts
+ */
   public List<Notice> due(Channel channel, Map<UUID, UUID> refused) {
     List<Alert> news = alerts.stream().filter(alert -> isNews(alert, channel)).toList();
     Map<UUID, List<Alert>> told = told(channel);
@@ -123,10 +135,8 @@ public record Notices(
   }
 
   /**
-   * As what the channel is told next of a notice that it refused: each alert by itself, since only
-   * one of them may not be to its taste. What it heard of together stays so: it knows that by its
-   * id.
-   */
+ * Splits a rejected notification into one per alert, because a single alert may be the cause. A group that was delivered before stays intact, because the receiver tracks it by id.
+ */
   public static List<Notice> apart(Channel channel, Notice refused) {
     boolean heard =
         channel.type() != ChannelType.ALERTMANAGER
@@ -145,9 +155,8 @@ public record Notices(
   }
 
   /**
-   * The same at every try: a receiver that took one, and whose answer was lost, would otherwise
-   * hold it for another one, and never hear of its end.
-   */
+ * Derives an id that is stable across retries. Otherwise a lost response would leave the receiver with a duplicate that never resolves.
+ */
   private static UUID id(Channel channel, List<Alert> begun) {
     Alert oldest =
         Collections.min(
@@ -168,7 +177,9 @@ public record Notices(
     return due;
   }
 
-  /** What began together is also escalated together, and so is what a lost region held back. */
+  /**
+ * Adds alerts that are due shortly, so that escalated or suppressed groups stay together.
+ */
   private List<Alert> withNext(Channel channel, List<Alert> news, Predicate<Alert> together) {
     Notices soon = new Notices(alerts, routeTable, silences, doubtful, now.plus(GATHERED));
     return alerts.stream()
@@ -183,7 +194,7 @@ public record Notices(
       return Optional.of(new Notice(notice, Occasion.OVER, heard));
     }
     if (open.stream().allMatch(alert -> alert.acknowledged() != null)) {
-      // It would ring the next ones until somebody says so there as well.
+      // PagerDuty keeps escalating until it receives the acknowledgment.
       return channel.type() == ChannelType.PAGERDUTY
               && !open.stream().allMatch(alert -> toldTo(alert, channel).inHand())
           ? Optional.of(new Notice(notice, Occasion.IN_HAND, open))
@@ -200,7 +211,9 @@ public record Notices(
     return alert.toldTo(channel.name()).orElseThrow();
   }
 
-  /** What fails within the next seconds is told together, after them. */
+  /**
+ * Whether the grouping window after the last delivery has passed.
+ */
   private boolean isQuiet(Channel channel) {
     Instant last = channel.toldAt();
     return last == null || !last.plus(GATHERED).isAfter(now);
@@ -212,7 +225,9 @@ public record Notices(
         && (alert.region() == null || !doubtful.contains(alert.region()));
   }
 
-  /** All that it has to know, whenever there is news and again and again. */
+  /**
+ * Sends Alertmanager the full set of alerts, on every change and periodically.
+ */
   private List<Notice> mirrored(Channel channel, List<Alert> all) {
     boolean due =
         all.stream()
@@ -227,7 +242,9 @@ public record Notices(
         : new ArrayList<>();
   }
 
-  /** What the channel heard of and not that it is over, by notice. */
+  /**
+ * Returns the delivered alerts whose resolution has not been sent, by notification id.
+ */
   private Map<UUID, List<Alert>> told(Channel channel) {
     Map<UUID, List<Alert>> told = new LinkedHashMap<>();
     for (Alert alert : alerts) {
@@ -241,15 +258,17 @@ public record Notices(
     return alert.toldTo(channel.name()).isEmpty()
         && alert.acknowledged() == null
         && (alert.isOpen() || wasMissed(alert, channel))
-        // What ended before it would have been escalated never was.
+        // An alert that resolved before its escalation delay is not escalated.
         && routeTable.leads(alert, channel.name(), end(alert))
         && !isSilent(alert)
         && !isExplained(alert, channel)
-        // It cannot be told that it does not hear.
+        // A failing channel is not notified of its own failure.
         && !alert.subject().equals("channel " + channel.name());
   }
 
-  /** It was over before the channel took it, though not before it would have been told. */
+  /**
+ * Whether the alert became due for delivery but resolved before it was delivered.
+ */
   private boolean wasMissed(Alert alert, Channel channel) {
     Instant end = end(alert);
     return alert.openedAt().isAfter(channel.createdAt())
@@ -267,9 +286,8 @@ public record Notices(
   }
 
   /**
-   * Whether the loss of a region says enough, to whoever heard of it or is about to: what stays
-   * critical comes through.
-   */
+ * Whether a region failure that this channel is notified of suppresses the alert. Alerts that stay critical are sent after a delay.
+ */
   private boolean isExplained(Alert alert, Channel channel) {
     return alert.region() != null
         && !alert.kind().equals(AlertTable.REGION_LOST)

@@ -5,18 +5,15 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When to look again: once a second, and more often soon after a primary was lost, since whoever
- * cannot write waits for somebody who knows. Where looking takes long it never fills more than a
- * fifth of the time.
+ * Schedules alert evaluation: once per second, and more often just after a primary failure. The extra evaluations use at most a fifth of the time.
  */
 public final class Pace {
   private static final long USUAL = Duration.ofSeconds(1).toNanos();
   private static final int REST = 4;
 
   /**
-   * Most failovers are over by then, and would be slower if alerts asked the control database again
-   * and again meanwhile: it is the same one that they write their term to.
-   */
+ * Most failovers finish within this time. Extra evaluations would slow them down by competing for the control database.
+ */
   private static final Duration UNDISTURBED = Duration.ofMillis(400);
 
   private static final Duration YOUNG = Duration.ofSeconds(10);
@@ -25,10 +22,9 @@ public final class Pace {
   private long endedAt;
 
   /**
-   * Whether each moment counts.
-   *
-   * @param lostAt when the last primary was lost for certain; null when none was
-   */
+ * Whether alerts should be evaluated at the faster rate.
+ * @param lostAt the latest confirmed primary failure, or null
+ */
   public static boolean isPressing(@Nullable Instant lostAt, Instant now) {
     return lostAt != null
         && !lostAt.plus(UNDISTURBED).isAfter(now)
@@ -36,9 +32,9 @@ public final class Pace {
   }
 
   /**
-   * @param pressing as {@link #isPressing} has it
-   * @param nowNanos by the monotonic clock, as are the others
-   */
+ * @param pressing the result of {@link #isPressing}
+ * @param nowNanos monotonic time
+ */
   public boolean isDue(boolean pressing, long nowNanos) {
     return begunAt == null
         || nowNanos - begunAt >= USUAL

@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Route;
 
-/** Who is told of what. Where no route fits all are told: silence is nobody's default. */
+/**
+ * Selects the channels for an alert. If no route matches, all channels are notified.
+ */
 public record RouteTable(List<Route> routes) {
   private static final Duration REMINDED = Duration.ofHours(4);
 
@@ -20,9 +22,8 @@ public record RouteTable(List<Route> routes) {
   }
 
   /**
-   * @param channels the names of all there are: a route that names only others leads nowhere, and
-   *     does not count
-   */
+ * @param channels all existing channel names; routes that name only deleted channels are ignored
+ */
   public static RouteTable among(Set<String> channels, List<Route> routes) {
     return new RouteTable(
         routes.stream()
@@ -40,9 +41,8 @@ public record RouteTable(List<Route> routes) {
   }
 
   /**
-   * So long the others that hear of it have to say that they look after it, before this one hears
-   * of it, too; nothing for those that hear of it at once, empty for those that never do.
-   */
+ * Returns the escalation delay for a channel: zero if it is notified immediately, empty if it is never notified.
+ */
   public Optional<Duration> patience(Alert alert, String channel) {
     List<Route> fitting = fitting(alert);
     if (fitting.isEmpty() || fitting.stream().anyMatch(it -> it.channels().contains(channel))) {
@@ -55,7 +55,9 @@ public record RouteTable(List<Route> routes) {
         .map(Duration::ofMinutes);
   }
 
-  /** How often a channel is reminded of it while nobody looks after it. */
+  /**
+ * Returns the reminder interval for an unacknowledged alert.
+ */
   Duration reminder(Alert alert, String channel) {
     return fitting(alert).stream()
         .filter(route -> route.channels().contains(channel) || route.escalateTo().contains(channel))

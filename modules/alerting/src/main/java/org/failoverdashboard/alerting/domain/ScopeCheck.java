@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what is wrong with routes and silences: a kind or channel that is not there fits nothing.
+ * Validates routes and silences. An unknown kind or channel would otherwise never match.
  */
 public final class ScopeCheck {
   private static final int LONGEST = 7 * 24 * 60;
@@ -27,12 +27,12 @@ public final class ScopeCheck {
   private ScopeCheck() {}
 
   /**
-   * @param channels the names of all there are
-   * @throws InvalidInputException with all that is wrong
-   */
+ * @param channels all existing channel names
+ * @throws InvalidInputException with all violations
+ */
   public static List<Route> routes(@Nullable List<@Nullable Route> routes, Set<String> channels) {
     if (routes == null) {
-      throw new InvalidInputException("", "The request has no body; send a list, empty for none.");
+      throw new InvalidInputException("", "The request has no body. Send a list of routes, which may be empty.");
     }
     List<Violation> wrong = new ArrayList<>();
     List<Route> read = new ArrayList<>();
@@ -40,14 +40,14 @@ public final class ScopeCheck {
       Route route = routes.get(i);
       String at = "[" + i + "]";
       if (route == null) {
-        wrong.add(new Violation(at, "must be a route, or left out"));
+        wrong.add(new Violation(at, "must be a route, not null"));
         continue;
       }
       wrong.addAll(scope(at + ".matching.", route.matching()));
       route.channels().stream()
           .filter(channel -> !channels.contains(channel))
           .map(
-              channel -> new Violation(at + ".channels", channel + " is no channel; make it first"))
+              channel -> new Violation(at + ".channels", channel + " is not a channel; create it first"))
           .forEach(wrong::add);
       wrong.addAll(escalation(at, route, channels));
       Integer repeat = route.repeatMinutes();
@@ -60,7 +60,9 @@ public final class ScopeCheck {
     return read;
   }
 
-  /** The channels that routes name; one may have been deleted since, which harms nobody. */
+  /**
+ * Returns the channel names used in routes, which may include deleted channels.
+ */
   public static Set<String> named(List<Route> routes) {
     return routes.stream()
         .flatMap(route -> Stream.concat(route.channels().stream(), route.escalateTo().stream()))
@@ -77,29 +79,31 @@ public final class ScopeCheck {
       wrong.add(
           new Violation(
               at + ".escalate_to",
-              "goes with escalate_minutes: who is told, and after how long without an answer"));
+              "must be set together with escalate_minutes"));
     }
     route.escalateTo().stream()
         .filter(channel -> !channels.contains(channel))
         .map(channel ->
-            new Violation(at + ".escalate_to", channel + " is no channel; make it first"))
+            new Violation(at + ".escalate_to", channel + " is not a channel; create it first"))
         .forEach(wrong::add);
     return wrong;
   }
 
-  /** The kind of that id, of which somebody asks. */
+  /**
+ * Returns the alert rule with a user-supplied id.
+ */
   public static AlertKind kind(@Nullable String id) {
     return AlertTable.ROWS.stream()
         .filter(row -> row.id().equals(id))
         .findFirst()
         .orElseThrow(() ->
             new InvalidInputException(
-                "kind", "is required: one of those that docs/alerts.md lists, as primary-lost"));
+                "kind", "must be an alert kind from docs/alerts.md, such as primary-lost"));
   }
 
   /**
-   * @throws InvalidInputException with all that is wrong
-   */
+ * @throws InvalidInputException with all violations
+ */
   public static Scope silenced(@Nullable Scope scope) {
     InvalidInputException.throwIfAny(scope("matching.", scope));
     return scope == null ? Scope.ALL : scope;
@@ -116,26 +120,28 @@ public final class ScopeCheck {
             names(at + "clusters", scope.clusters()),
             names(at + "regions", scope.regions()),
             names(at + "tags", scope.tags()),
-            unknown(at + "kinds", scope.kinds(), kinds, "is no kind; docs/alerts.md lists them"),
+            unknown(at + "kinds", scope.kinds(), kinds, "is not an alert kind; see docs/alerts.md"),
             unknown(
                 at + "severities",
                 scope.severities(),
                 severities,
-                "is no severity; there are CRITICAL and WARNING"),
+                "is not a severity; use CRITICAL or WARNING"),
             scope.subjects().stream().allMatch(subject -> SUBJECT.matcher(subject).matches())
                 ? Stream.<Violation>empty()
                 : Stream.of(
-                    new Violation(at + "subjects", "must be what alerts are about: observer two")))
+                    new Violation(at + "subjects", "must be alert subjects, such as \"region eu-west-1\"")))
         .flatMap(found -> found)
         .toList();
   }
 
-  /** What is meant may come later; what can never be a name is a mistake. */
+  /**
+ * Checks only the syntax, because the named object may be created later.
+ */
   private static Stream<Violation> names(String field, List<String> given) {
     return given.stream().anyMatch(name -> !NAME.matcher(name).matches())
         ? Stream.of(
             new Violation(
-                field, "must be names, of letters, digits or any of - _ : . without spaces"))
+                field, "must be names that contain only letters, digits and - _ : ."))
         : Stream.empty();
   }
 

@@ -18,12 +18,11 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster with all that alerts are made from.
- *
- * @param readiness null until it was asked
- * @param incidents those that run, and those that ended lately
- * @param usual how long its primary takes at this hour on other days; null when unknown
- * @param commit how long the last small write on its primary took to commit; null when unknown
+ * The state of one cluster as input to the alert rules.
+ * @param readiness null until the first readiness check
+ * @param incidents open and recently ended incidents
+ * @param usual the primary's baseline latency for this hour; null if unknown
+ * @param commit the commit latency of the last write probe; null if unknown
  */
 public record WatchedCluster(
     ClusterView view,
@@ -31,7 +30,9 @@ public record WatchedCluster(
     List<Incident> incidents,
     @Nullable Usual usual,
     @Nullable Duration commit) {
-  /** Of which nobody knows how fast it is. */
+  /**
+ * Creates the state without latency data.
+ */
   public WatchedCluster(ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
     this(view, readiness, incidents, null, null);
   }
@@ -48,7 +49,9 @@ public record WatchedCluster(
     return view.nodes().stream().filter(node -> node.id().equals(view.primary())).findFirst();
   }
 
-  /** The others, without those that an operator works on. */
+  /**
+ * Returns the standbys that are not in maintenance.
+ */
   Stream<NodeView> standbys() {
     return view.nodes().stream()
         .filter(node -> !node.id().equals(view.primary()) && node.state() != MAINTENANCE);
@@ -58,7 +61,9 @@ public record WatchedCluster(
     return node.state() == STREAMING || node.state() == LAGGING;
   }
 
-  /** In the region of the primary. */
+  /**
+ * Creates a match in the primary's region.
+ */
   Hit hit(String summary) {
     return hit(primary().map(NodeView::region).orElse(null), summary);
   }
@@ -67,7 +72,9 @@ public record WatchedCluster(
     return new Hit(view.name(), view.name(), region, view.tags(), summary);
   }
 
-  /** In the region of that node. */
+  /**
+ * Creates a match in the given node's region.
+ */
   Hit at(@Nullable String node, String summary) {
     return hit(
         view.nodes().stream()

@@ -8,7 +8,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Says in history what becomes of alerts, and of those who are to hear them. */
+/**
+ * Creates the history events for alerts, channels, routes and silences.
+ */
 final class AlertEvents {
   private static final String SYSTEM = "system";
 
@@ -36,7 +38,9 @@ final class AlertEvents {
             alert.severity().name()));
   }
 
-  /** About no single alert. */
+  /**
+ * Creates an event that is not about a single alert.
+ */
   DomainEvent of(String type, Actor by, String reason, Map<String, Object> payload) {
     return event(SYSTEM, type, by, reason, payload);
   }

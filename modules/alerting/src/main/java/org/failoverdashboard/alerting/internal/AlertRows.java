@@ -13,7 +13,9 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Alerts as rows of the table {@code alert}. */
+/**
+ * Reads and writes the {@code alert} table.
+ */
 final class AlertRows {
   static final String OPEN = "where resolved_at is null order by opened_at desc, id desc";
   static final String OPEN_AT =
@@ -25,7 +27,9 @@ final class AlertRows {
   static final String ENDED =
       "where resolved_at is not null order by resolved_at desc, id desc limit ?";
 
-  /** Of which somebody may still have to hear. */
+  /**
+ * Selects alerts that may still need a notification.
+ */
   static final String PENDING =
       """
       where resolved_at is null or resolved_at > ?
@@ -47,7 +51,9 @@ final class AlertRows {
         from alert
       """;
 
-  /** Whoever else opened it meanwhile has told of it. */
+  /**
+ * On conflict, another instance has already opened the alert and recorded its event.
+ */
   private static final String INSERT =
       """
       insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at)
@@ -87,7 +93,9 @@ final class AlertRows {
         row.getBoolean("over"));
   }
 
-  /** False when it is open already. */
+  /**
+ * Returns false if the alert is already open.
+ */
   static boolean insert(Connection connection, Alert alert) throws SQLException {
     return Sql.update(
             connection,

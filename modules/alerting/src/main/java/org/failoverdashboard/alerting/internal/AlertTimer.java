@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Looks again and again whether somebody has to know something, and has them told. */
+/**
+ * Periodically evaluates alerts and starts the delivery of notifications.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -45,7 +47,9 @@ public class AlertTimer {
     timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("alerts", false));
   }
 
-  /** What fails is tried again when it is due the next time. */
+  /**
+ * A failed run is retried at the next interval.
+ */
   @Timeout
   void due() {
     long begun = time.nanoTime();
@@ -55,7 +59,7 @@ public class AlertTimer {
     try {
       look();
     } catch (RuntimeException unexpected) {
-      LOG.log(Level.ERROR, "Alerts could not be looked after now", unexpected);
+      LOG.log(Level.ERROR, "Alert evaluation failed and will be retried", unexpected);
     } finally {
       pace.looked(begun, time.nanoTime());
     }
@@ -78,8 +82,8 @@ public class AlertTimer {
       }
       away.answered(leads);
     } catch (ControlDatabaseException gone) {
-      LOG.log(Level.DEBUG, "Alerts wait for the control database", gone);
-      away.away("The control database does not answer.");
+      LOG.log(Level.DEBUG, "Alert evaluation is waiting for the control database", gone);
+      away.away("The control database is unavailable.");
     }
   }
 }

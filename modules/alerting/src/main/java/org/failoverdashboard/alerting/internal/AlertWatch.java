@@ -41,14 +41,15 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens and closes alerts by what this observer sees, while it leads: others may see other things,
- * and one of them is enough.
+ * Collects the system state and opens or resolves alerts. Only the leader instance does this, because instances can have different views.
  */
 @ApplicationScoped
 public class AlertWatch {
   private static final Logger LOG = System.getLogger(AlertWatch.class.getName());
 
-  /** A failover may be over between two looks. */
+  /**
+ * A failover can start and finish between two evaluations.
+ */
   private static final Duration LATELY = Duration.ofSeconds(20);
 
   private static final int RECENT = 500;
@@ -71,7 +72,9 @@ public class AlertWatch {
   private Map<NodeId, Usual> usual = Map.of();
   private @Nullable Instant usualOf;
 
-  /** When the last primary was lost for certain, of those that were heard of. */
+  /**
+ * The time of the latest confirmed primary failure.
+ */
   private volatile @Nullable Instant lostAt;
 
   private final AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
@@ -114,7 +117,9 @@ public class AlertWatch {
     this.time = time;
   }
 
-  /** Heard from whichever thread records events. */
+  /**
+ * Called on the thread that records events.
+ */
   void changed(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
     Instant last = lostAt;
@@ -130,9 +135,9 @@ public class AlertWatch {
   }
 
   /**
-   * @return whether this observer leads
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when that is away
-   */
+ * @return whether this instance is the leader
+ * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the control database is unavailable
+ */
   boolean look() {
     List<RunningObserver> all = observers.all();
     List<RunningObserver> leading =
@@ -143,7 +148,9 @@ public class AlertWatch {
     return !leading.isEmpty();
   }
 
-  /** Asked once an hour; where it cannot be read, the last one is the best guess until the next. */
+  /**
+ * Loads the latency baselines once per hour, and keeps the previous ones on failure.
+ */
   private Map<NodeId, Usual> usual() {
     Instant hour = time.now().truncatedTo(ChronoUnit.HOURS);
     if (!hour.equals(usualOf)) {
@@ -151,7 +158,7 @@ public class AlertWatch {
       try {
         usual = charts.usual(hour);
       } catch (HistoryUnavailableException away) {
-        LOG.log(Level.DEBUG, "What is usual at this hour is not known", away);
+        LOG.log(Level.DEBUG, "Could not load the latency baselines for this hour", away);
       }
     }
     return usual;

@@ -27,7 +27,9 @@ import org.failoverdashboard.regions.api.network.Authorities;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Puts alerting together and offers it for injection. */
+/**
+ * Produces the CDI beans of the alerting module.
+ */
 @ApplicationScoped
 class AlertingBeans {
   @Resource(lookup = AlertTimer.THREADS)
@@ -59,9 +61,9 @@ class AlertingBeans {
   }
 
   /**
-   * @param root where people reach the dashboard; without it messages hold no links
-   * @param authorities certificates (PEM) of a company's own authorities
-   */
+ * @param root the public URL of the dashboard; without it, notifications contain no links
+ * @param authorities a PEM file with additional CA certificates
+ */
   @Produces
   @Singleton
   NoticeSender post(
@@ -127,7 +129,7 @@ class AlertingBeans {
     return new AwayNotice(
         leading -> {
           if (!leading) {
-            // Whoever leads has just read them.
+            // Refreshes the cache of open alerts. The leader has just done so.
             alerts.open();
           }
           return channels.targets(leading);

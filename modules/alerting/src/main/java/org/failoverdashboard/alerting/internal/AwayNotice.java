@@ -27,24 +27,30 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells every channel that the control database is away: the one alert that cannot stand in it.
- * Whoever led last does so, from memory, and says when it is back. The others do once they hear
- * nothing of that one: without Redis twice is better than never.
+ * Notifies all channels of a control database outage and of its end. This alert cannot be stored, so the last leader instance sends it from memory. Other instances send it if they lose contact with the leader, because a duplicate is better than no notification.
  */
 final class AwayNotice {
   private static final Logger LOG = System.getLogger(AwayNotice.class.getName());
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
-  /** Nobody waits longer for the end of what they heard. */
+  /**
+ * How long the resolution is retried.
+ */
   private static final Duration LATE = Duration.ofDays(1);
 
-  /** So long the others leave it to whoever led. */
+  /**
+ * How long other instances wait for the last leader to notify.
+ */
   private static final Duration THREE_MINUTES = Duration.ofMinutes(3);
 
-  /** Nobody leads for a moment before it is clear that the database is away. */
+  /**
+ * Leadership can expire shortly before the outage is detected.
+ */
   private static final Duration LATELY = Duration.ofSeconds(15);
 
-  /** A channel that knows of an outage, and not yet that it is over. */
+  /**
+ * A channel that was notified of an outage but not yet of its end.
+ */
   private record Heard(String channel, Notice begun) {}
 
   private final Function<Boolean, Map<String, ChannelTarget>> channels;
@@ -56,13 +62,17 @@ final class AwayNotice {
   private final Ids ids;
   private final Time time;
 
-  /** Whom to tell, as this observer read it last. */
+  /**
+ * The channels as last read from the control database.
+ */
   private Map<String, ChannelTarget> known = Map.of();
 
   private @Nullable Long readAt;
   private @Nullable Long ledAt;
 
-  /** The name of whoever led last. */
+  /**
+ * The name of the last leader instance.
+ */
   private @Nullable String leader;
 
   private @Nullable Long awaySince;
@@ -73,9 +83,9 @@ final class AwayNotice {
   private final Set<Heard> heard = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param channels reads where each channel is, by its name; asked with whether this one leads
-   * @param lasting all other alerts that were open when somebody could last read them
-   */
+ * @param channels loads the targets by channel name, given whether this instance is the leader
+ * @param lasting supplies the last known open alerts
+ */
   AwayNotice(
       Function<Boolean, Map<String, ChannelTarget>> channels,
       Supplier<List<Alert>> lasting,
@@ -95,7 +105,9 @@ final class AwayNotice {
     this.time = time;
   }
 
-  /** The control database answers. */
+  /**
+ * Records that the control database is available.
+ */
   void answered(boolean leading) {
     if (notice != null) {
       backAt = time.now();
@@ -117,7 +129,9 @@ final class AwayNotice {
     }
   }
 
-  /** Until each has taken it: a pager would ring on. */
+  /**
+ * Retries the resolution until each channel accepts it, so that paging stops.
+ */
   private void tellEnd() {
     Instant end = backAt;
     if (end == null || heard.isEmpty() || !hasPassed(endTriedAt, ONE_MINUTE)) {
@@ -137,10 +151,9 @@ final class AwayNotice {
   }
 
   /**
-   * The control database does not answer.
-   *
-   * @param reason a sentence
-   */
+ * Records that the control database is unavailable.
+ * @param reason a complete sentence
+ */
   void away(String reason) {
     if (awaySince == null) {
       awaySince = time.nanoTime();
@@ -156,8 +169,8 @@ final class AwayNotice {
       String effect =
           mine
               ? "No failover can be started. "
-              : "This observer hears neither the control database nor the observer that led: perhaps"
-                  + " no failover can be started. ";
+              : "This instance cannot reach the control database or the leader instance."
++ " Failover may be impossible. ";
       notice = new Notice(ids.next(), Notice.Occasion.BEGUN, List.of(alert(effect + reason)));
     }
     Notice begun = notice;
@@ -175,9 +188,8 @@ final class AwayNotice {
   }
 
   /**
-   * An Alertmanager takes for over what it does not hear of again, and nobody else can tell it now
-   * what lasts.
-   */
+ * Adds the other open alerts, because Alertmanager resolves alerts that are not resent and regular delivery has stopped.
+ */
   private Notice mirrored(Notice begun, String channel) {
     Stream<Alert> others =
         lasting.get().stream()
@@ -217,7 +229,7 @@ final class AwayNotice {
             if (post.send(what, target, channel) instanceof Receipt.Taken) {
               taken.run();
             } else {
-              LOG.log(Level.WARNING, "The channel {0} did not take: {1}", channel, what.headline());
+              LOG.log(Level.WARNING, "Delivery to channel {0} failed for notification: {1}", channel, what.headline());
             }
           } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

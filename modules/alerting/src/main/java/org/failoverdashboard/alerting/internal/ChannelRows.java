@@ -24,7 +24,9 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/** Channels, routes and silences as rows of the control database, and who was told of what. */
+/**
+ * Reads and writes channels, routes, silences and delivery records in the control database.
+ */
 @Dependent
 final class ChannelRows {
   private static final String CHANNELS =
@@ -34,8 +36,8 @@ final class ChannelRows {
       """;
 
   /**
-   * What was wrong with the last address says nothing of this one, nor what comes of a try there.
-   */
+ * Resets the delivery status and claim, which applied to the previous address.
+ */
   private static final String SAVE =
       """
       insert into alert_channel (id, name, type, shown, sealed_target, created_at)
@@ -55,7 +57,9 @@ final class ChannelRows {
             over = excluded.over\
       """;
 
-  /** Of what nobody could be told by it: others are to hear of that at once. */
+  /**
+ * Counts an undecryptable target as two failures, so that its alert opens immediately.
+ */
   private static final String CLOSED =
       """
       update alert_channel set failures = greatest(failures, 2), trouble = ?, next_try_at = ?
@@ -71,7 +75,9 @@ final class ChannelRows {
        where channel_id = ? and alert_id in (select id from alert where resolved_at is null)\
       """;
 
-  /** Of what is over already nobody new has to hear. */
+  /**
+ * New recipients are not notified of alerts that have already resolved.
+ */
   private static final String NO_MORE =
       "update alert_told set over = true where channel_id = ? and not over";
 
@@ -108,8 +114,8 @@ final class ChannelRows {
   }
 
   /**
-   * @param id of the one that has that name, where there is one
-   */
+ * @param id the id of the existing channel with that name, if there is one
+ */
   void save(
       Connection connection, UUID id, String name, ChannelTarget target, String shown, Instant now)
       throws SQLException {
@@ -128,12 +134,14 @@ final class ChannelRows {
     String sql = "select sealed_target from alert_channel where id = ?";
     byte[] sealed = Sql.first(connection, sql, row -> row.getBytes(1), channel);
     if (sealed == null) {
-      throw new SQLException("the channel is gone");
+      throw new SQLException("The channel no longer exists");
     }
     return read(sealer.open(channel, sealed), ChannelTarget.class);
   }
 
-  /** Where a channel leads; empty where its secret cannot be opened, which becomes its trouble. */
+  /**
+ * Returns a channel's target. If it cannot be decrypted, records the error and returns empty.
+ */
   Optional<ChannelTarget> readable(Connection connection, Channel channel, Instant now)
       throws SQLException {
     try {
@@ -145,9 +153,8 @@ final class ChannelRows {
   }
 
   /**
-   * Where a channel leads; empty where its secret cannot be opened here. That is not recorded as
-   * its trouble: others may be able to open it.
-   */
+ * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded, because other instances may have the key.
+ */
   Optional<ChannelTarget> readableHere(Connection connection, Channel channel) throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));
@@ -157,22 +164,23 @@ final class ChannelRows {
   }
 
   /**
-   * It took something, or has nothing to take.
-   *
-   * @param trouble who was left out, a sentence; null when nobody was
-   */
+ * Resets a channel's failure count.
+ * @param trouble a message about rejected recipients, or null
+ */
   void well(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
     Sql.update(connection, WELL, trouble, channel);
   }
 
-  /** Others are there now, who heard of nothing that lasts. */
+  /**
+ * Clears the delivery records, so that new recipients are notified of all open alerts.
+ */
   void forgetTold(Connection connection, UUID channel) throws SQLException {
     Sql.update(connection, UNTOLD, channel);
     Sql.update(connection, NO_MORE, channel);
   }
 
   private static String unreadable(MissingSecretException closed) {
-    return "Its address cannot be read: " + closed.getMessage();
+    return "The channel address cannot be decrypted: " + closed.getMessage();
   }
 
   void told(
@@ -198,7 +206,9 @@ final class ChannelRows {
     }
   }
 
-  /** Those that have not ended by that moment. */
+  /**
+ * Returns the silences that end after the given time.
+ */
   List<Silence> silences(Connection connection, Instant since) throws SQLException {
     return Sql.list(
         connection,
@@ -237,7 +247,7 @@ final class ChannelRows {
     try {
       return json.writeValueAsString(value);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("a value of this program cannot be written", impossible);
+      throw new IllegalStateException("Could not serialize the value as JSON", impossible);
     }
   }
 
@@ -245,9 +255,9 @@ final class ChannelRows {
     try {
       return json.readValue(text, type);
     } catch (JsonProcessingException unknown) {
-      // Its message would quote what was sealed.
+      // The cause is omitted because its message could quote a secret.
       throw new IllegalStateException(
-          "a newer version stored a " + type.getSimpleName() + " that this one cannot read");
+          "Cannot read a stored " + type.getSimpleName() + ". It was written by a newer version.");
     }
   }
 }

@@ -28,11 +28,15 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Channels and routes of a document, by the same checks as those of a page or of REST. */
+/**
+ * Imports the channels and routes of an inventory document, with the same validation as the REST API.
+ */
 final class DeclaredChannels implements DeclaredBeside {
   private static final String PLACE = "alerting.";
 
-  /** A channel as it is to be. */
+  /**
+ * The desired state of a channel.
+ */
   private record Wanted(String name, Optional<ChannelTarget> before, ChannelTarget target) {
     boolean changes() {
       return before.filter(target::equals).isEmpty();
@@ -45,7 +49,7 @@ final class DeclaredChannels implements DeclaredBeside {
       String was = before.map(TargetCheck::shown).orElse(null);
       List<FieldChange> fields =
           is.equals(was)
-              ? List.of(new FieldChange("secret", null, "(another address or secret)"))
+              ? List.of(new FieldChange("secret", null, "(address or secret changed)"))
               : List.of(new FieldChange("address", was, is));
       return new InventoryChange(
           What.CHANNEL, name, action, action == Action.UNCHANGED ? List.of() : fields);
@@ -53,10 +57,9 @@ final class DeclaredChannels implements DeclaredBeside {
   }
 
   /**
-   * All that is to be done.
-   *
-   * @param routes null where they stay as they are
-   */
+ * The changes to apply.
+ * @param routes null if the routes are unchanged
+ */
   private record Plan(
       List<Wanted> channels,
       List<String> deleted,
@@ -110,7 +113,9 @@ final class DeclaredChannels implements DeclaredBeside {
     return changes;
   }
 
-  /** Outside of a transaction: names are looked up for that. */
+  /**
+ * Runs outside a transaction because it performs DNS lookups.
+ */
   private void refuseForbidden(Plan plan) {
     List<Violation> forbidden = new ArrayList<>();
     for (int i = 0; i < plan.channels().size(); i++) {
@@ -124,7 +129,7 @@ final class DeclaredChannels implements DeclaredBeside {
 
   @Override
   public void write(Connection connection, Actor by) throws SQLException {
-    // A delivery locks its channel before it appends events, and so does this.
+    // Uses the same lock order as delivery: channels first, then events.
     Sql.execute(connection, "select from alert_channel order by name for update");
     Plan plan = plan(connection);
     for (Wanted wanted : plan.channels()) {
@@ -151,7 +156,7 @@ final class DeclaredChannels implements DeclaredBeside {
       try {
         Wanted read = wanted(connection, channel);
         if (!named.add(read.name())) {
-          wrong.add(new Violation(at(i) + "name", read.name() + " is there twice"));
+          wrong.add(new Violation(at(i) + "name", read.name() + " is listed more than once"));
         }
         wanted.add(read);
       } catch (InvalidInputException refused) {

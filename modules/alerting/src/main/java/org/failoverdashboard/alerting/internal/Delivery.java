@@ -38,22 +38,24 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells each channel what it has to hear, on a thread of its own: one that hangs holds up no other.
- *
- * <p>Invariants: one observer at a time sends to a channel, and what it took is recorded before the
- * next notice. No connection to the control database is held while somebody is waited for.
+ * Delivers due notifications, with one thread per channel so that a slow receiver blocks no other.
+ * <p>Invariants: only one instance sends to a channel at a time, and each delivery is recorded before the next begins. No control database connection is held while waiting for a receiver.
  */
 final class Delivery {
   private static final Logger LOG = System.getLogger(Delivery.class.getName());
 
-  /** So long a channel waits for an observer that died; one that lives renews it. */
+  /**
+ * Claims a channel. The claim expires unless this instance renews it.
+ */
   private static final String CLAIM =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
        where id = ? and (busy_until is null or busy_until < clock_timestamp())\
       """;
 
-  /** Unless somebody saved it meanwhile: then this one's try was at another address. */
+  /**
+ * Renews the claim, unless the channel was edited during the delivery.
+ */
   private static final String GO_ON =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
@@ -74,17 +76,20 @@ final class Delivery {
        where id = ? and busy_until is not null\
       """;
 
-  /** So long an Alertmanager hears of what has ended. */
+  /**
+ * How long resolved alerts are resent to Alertmanager.
+ */
   private static final Duration ENDED = Duration.ofMinutes(5);
 
-  /** Then others hear of it; more would only make longer how it is left alone. */
+  /**
+ * Two failures open an alert. Counting more rejections would only increase the backoff.
+ */
   private static final int TWICE = 2;
 
   /**
-   * A notice that a channel did not want as it was: that one waits, and no other.
-   *
-   * @param times in a row; 0 for one that was only refused together with others
-   */
+ * A rejected notification, which is retried without delaying others.
+ * @param times consecutive rejections; 0 if it was only rejected as part of a group
+ */
   private record Refusal(List<Alert> alerts, String why, int times, Instant again) {}
 
   private final Transactions transactions;
@@ -99,12 +104,14 @@ final class Delivery {
   private final Time time;
   private final Set<UUID> underWay = ConcurrentHashMap.newKeySet();
 
-  /** By channel and notice. Whoever leads next tries each at once. */
+  /**
+ * Keyed by channel and notification. Not stored, so a new leader retries immediately.
+ */
   private final Map<UUID, Map<UUID, Refusal>> refusals = new ConcurrentHashMap<>();
 
   /**
-   * @param declared tells all clusters, as the inventory has them
-   */
+ * @param declared supplies all clusters in the inventory
+ */
   Delivery(
       Transactions transactions,
       ChannelRows rows,
@@ -128,7 +135,9 @@ final class Delivery {
     this.time = time;
   }
 
-  /** Begins to tell whoever has to hear something; does not wait. */
+  /**
+ * Starts all due deliveries without waiting for them.
+ */
   void deliver() {
     Instant now = time.now();
     transactions
@@ -147,7 +156,7 @@ final class Delivery {
             } else if (waiting.isEmpty()
                 && channel.failures() > 0
                 && rows.readable(connection, channel, now).isPresent()) {
-              // What it did not take waits no more: nobody has to know that it failed.
+              // The failed notification is no longer pending, so the error is cleared.
               rows.well(connection, channel.id(), null);
             }
           }
@@ -156,7 +165,9 @@ final class Delivery {
         .forEach(this::begin);
   }
 
-  /** Nobody else sends where this observer waits for an answer, be it of a slow mail server. */
+  /**
+ * Renews the claims of running deliveries, so that no other instance sends duplicates.
+ */
   void goOn() {
     if (!underWay.isEmpty()) {
       transactions.run(connection -> {
@@ -169,10 +180,12 @@ final class Delivery {
     }
   }
 
-  /** All that it has to hear, also what it did not want a moment ago. */
+  /**
+ * Returns all pending notifications, including recently rejected ones.
+ */
   private List<Notice> waiting(Notices notices, Channel channel) {
     if (channel.failures() == 0) {
-      // Since then somebody has changed it, or it took a test.
+      // The channel may have been edited or tested successfully since the rejection.
       refusals.remove(channel.id());
     }
     Map<UUID, Refusal> refused = refused(channel);
@@ -188,7 +201,9 @@ final class Delivery {
     return refusals.computeIfAbsent(channel.id(), _ -> new ConcurrentHashMap<>());
   }
 
-  /** How it was refused, until it is tried again. */
+  /**
+ * Returns the rejection if its retry is not yet due.
+ */
   private Optional<Refusal> resting(Channel channel, Notice notice, Instant now) {
     return Optional.ofNullable(refused(channel).get(notice.id()))
         .filter(refusal -> refusal.again().isAfter(now));
@@ -201,7 +216,7 @@ final class Delivery {
 
   private Notices notices(Connection connection, Instant now) throws SQLException {
     return new Notices(
-        // A lost region explains what ended after it.
+        // Includes older alerts, because a region failure suppresses alerts that outlast it.
         AlertRows.read(connection, AlertRows.PENDING, now.minus(Notices.LATE.multipliedBy(2))),
         RouteTable.among(
             rows.all(connection).stream().map(Channel::name).collect(toSet()),
@@ -220,7 +235,7 @@ final class Delivery {
           } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
           } catch (ControlDatabaseException away) {
-            LOG.log(Level.DEBUG, "The channel " + channel.name() + " is told later", away);
+            LOG.log(Level.DEBUG, "Delivery to channel " + channel.name() + " is postponed", away);
           } finally {
             underWay.remove(channel.id());
           }
@@ -233,7 +248,7 @@ final class Delivery {
     if (transactions.run(connection -> Sql.update(connection, CLAIM, channel.id())) == 0) {
       return;
     }
-    // Whoever had it before may have told all.
+    // The previous claim holder may already have delivered everything.
     Instant now = time.now();
     List<Notice> due = transactions.run(connection -> waiting(notices(connection, now), channel));
     Optional<ChannelTarget> readable =
@@ -270,7 +285,7 @@ final class Delivery {
           trouble = why;
         }
         case Receipt.Later(String why, Duration wanted) -> {
-          LOG.log(Level.WARNING, "The channel {0} is told later: {1}", channel.name(), why);
+          LOG.log(Level.WARNING, "Delivery to channel {0} failed and will be retried: {1}", channel.name(), why);
           Duration pause = Pauses.after(channel.failures() + 1);
           Instant again = time.now().plus(wanted.compareTo(pause) > 0 ? wanted : pause);
           end(channel, toldAt, channel.failures() + 1, why, again);
@@ -281,14 +296,16 @@ final class Delivery {
     end(channel, toldAt, failures, trouble, null);
   }
 
-  /** Another one may be to its taste. */
+  /**
+ * Schedules a retry of a rejected notification. The channel may still accept others.
+ */
   private void refuse(Channel channel, Notice notice, String why) {
-    LOG.log(Level.WARNING, "The channel {0} did not take a notice: {1}", channel.name(), why);
+    LOG.log(Level.WARNING, "Channel {0} rejected a notification: {1}", channel.name(), why);
     Map<UUID, Refusal> refused = refused(channel);
     Instant now = time.now();
     List<Notice> apart = Notices.apart(channel, notice);
     if (apart.size() > 1) {
-      // Somebody may wait for one of them, and none was tried by itself.
+      // Retries immediately, because none of these alerts has been sent on its own.
       apart.forEach(one -> refused.put(one.id(), new Refusal(one.alerts(), why, 0, now)));
     } else {
       refused.compute(
@@ -301,10 +318,9 @@ final class Delivery {
   }
 
   /**
-   * Unless others are there by now, who heard nothing.
-   *
-   * @return false when somebody saved the channel meanwhile
-   */
+ * Records a delivery, unless the channel has gained recipients since it began.
+ * @return false if the channel was edited during the delivery
+ */
   private boolean record(Connection connection, Channel channel, ChannelTarget told, Notice notice)
       throws SQLException {
     Instant now = time.now();
@@ -328,7 +344,7 @@ final class Delivery {
               events.of(
                   "alert.told",
                   me,
-                  "%s was told: %s".formatted(channel.name(), notice.headline()),
+                  "Notification sent to %s: %s".formatted(channel.name(), notice.headline()),
                   Map.of(
                       "channel",
                       channel.name(),
@@ -341,9 +357,9 @@ final class Delivery {
   }
 
   /**
-   * @param toldAt null when it took nothing
-   * @param again null unless it wants to be left alone until then
-   */
+ * @param toldAt null if nothing was delivered
+ * @param again the earliest retry, or null for no delay
+ */
   private void end(
       Channel channel,
       @Nullable Instant toldAt,

@@ -23,7 +23,9 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 
-/** Posts notices to whoever takes them over HTTP. Follows nobody elsewhere. */
+/**
+ * Sends notifications by HTTP POST. Redirects are not followed.
+ */
 final class HttpSender {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration LONGEST_WISH = Duration.ofMinutes(10);
@@ -37,8 +39,8 @@ final class HttpSender {
   private final ObjectMapper json;
 
   /**
-   * @param tls whose certificates count
-   */
+ * @param tls defines the trusted certificates
+ */
   HttpSender(ObjectMapper json, SSLContext tls) {
     this.http = HttpClient.newBuilder().connectTimeout(PATIENCE).sslContext(tls).build();
     this.json = json;
@@ -48,16 +50,16 @@ final class HttpSender {
     CompletableFuture<HttpResponse<Void>> sent = null;
     try {
       sent = http.sendAsync(request(target, body), BodyHandlers.discarding());
-      // The limit of the request itself ends with the headers of the answer.
+      // The request's own timeout covers only the response headers.
       return read(sent.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
     } catch (TimeoutException slow) {
-      return later("It did not answer within " + PATIENCE.toSeconds() + " s");
+      return later("The receiver did not respond within " + PATIENCE.toSeconds() + " s");
     } catch (ExecutionException failure) {
       return later(why(Objects.requireNonNullElse(failure.getCause(), failure)));
     } catch (JsonProcessingException | IllegalArgumentException _) {
       // Their messages would quote the address or the secret.
       return new Receipt.Refused(
-          "It cannot be sent there: a character in its address or secret stands in no request");
+          "The address or secret contains a character that is not valid in an HTTP request");
     } finally {
       if (sent != null) {
         sent.cancel(true);
@@ -71,7 +73,7 @@ final class HttpSender {
             .timeout(PATIENCE)
             .header("Content-Type", "application/json")
             .POST(BodyPublishers.ofString(json.writeValueAsString(body)));
-    // PagerDuty's key stands in the body.
+    // PagerDuty expects its key in the body.
     if (!target.secret().isEmpty() && target.type() != ChannelType.PAGERDUTY) {
       request.header("Authorization", target.secret());
     }
@@ -80,7 +82,7 @@ final class HttpSender {
 
   private static Receipt read(HttpResponse<Void> answer) {
     int status = answer.statusCode();
-    String said = "It answered " + status;
+    String said = "The receiver returned HTTP " + status;
     if (status < REDIRECTED) {
       return new Receipt.Taken(said);
     }
@@ -89,11 +91,13 @@ final class HttpSender {
     }
     return new Receipt.Refused(
         status < WRONG
-            ? said + ": it wants to be asked at another address"
-            : said + ": see whether address and secret are right");
+            ? said + ". Redirects are not followed; use the final address"
+            : said + ". Check the address and the secret");
   }
 
-  /** The header {@code Retry-After} in its usual form, a number of seconds. */
+  /**
+ * Parses a {@code Retry-After} header that is given in seconds.
+ */
   private static Duration wish(HttpResponse<Void> answer) {
     long seconds =
         answer
@@ -113,10 +117,10 @@ final class HttpSender {
     return switch (failure) {
       case SSLException untrusted -> Receipt.untrusted(untrusted);
       case ConnectException unknown when unknown.getCause() instanceof UnresolvedAddressException ->
-          "Its name is not known";
-      case ConnectException _ -> "Nobody answers there";
+          "The receiver's host name could not be resolved";
+      case ConnectException _ -> "Could not connect to the receiver";
       case IOException _ -> "The connection failed: " + failure.getMessage();
-      default -> "It could not be sent: " + failure.getMessage();
+      default -> "The notification could not be sent: " + failure.getMessage();
     };
   }
 }

@@ -36,21 +36,24 @@ import org.failoverdashboard.alerting.domain.NoticeBodies;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/** Hands notices to a mail server; all mails of one make a thread. */
+/**
+ * Sends notifications by SMTP. Emails about the same notification form one thread.
+ */
 final class MailSender {
   private static final Logger LOG = System.getLogger(MailSender.class.getName());
   private static final String PATIENCE_MS = "10000";
 
   /**
-   * For the answer to a whole mail. A server may hand it on before it answers, and gets it again if
-   * that takes too long: RFC 5321, 4.5.3.2.6, which would wait for ten minutes.
-   */
+ * The timeout for the reply to the message data. A server may relay the message before it replies, so a short timeout causes duplicates. RFC 5321, 4.5.3.2.6, suggests ten minutes.
+ */
   private static final Duration TAKING = Duration.ofMinutes(2);
 
   private static final String UTF_8 = StandardCharsets.UTF_8.name();
   private static final String DOMAIN = "@failover-dashboard>";
 
-  /** Opens connections, and remembers the last one. */
+  /**
+ * A socket factory that allows changing the read timeout of its last socket.
+ */
   private static final class Line extends SocketFactory {
     private final SocketFactory real;
     private @Nullable Socket last;
@@ -95,7 +98,9 @@ final class MailSender {
     }
   }
 
-  /** A mail whose id is given: the next ones refer to it. */
+  /**
+ * An email with a fixed Message-ID, which follow-up emails refer to.
+ */
   private final class Letter extends MimeMessage {
     private final String id;
     private final Line line;
@@ -123,15 +128,15 @@ final class MailSender {
   private final Duration taking;
 
   /**
-   * @param tls whose certificates count
-   */
+ * @param tls defines the trusted certificates
+ */
   MailSender(NoticeBodies bodies, SSLContext tls) {
     this(bodies, tls, TAKING);
   }
 
   /**
-   * @param taking how long the answer to a whole mail may take
-   */
+ * @param taking the timeout for the reply to the message data
+ */
   MailSender(NoticeBodies bodies, SSLContext tls, Duration taking) {
     this.bodies = bodies;
     this.tls = tls;
@@ -145,11 +150,11 @@ final class MailSender {
     Properties properties = properties(server, !target.secret().isEmpty());
     properties.put(
         "mail." + server.getScheme() + (encrypted ? ".ssl.socketFactory" : ".socketFactory"), line);
-    // Without the line it would not be known how long the answer to a mail may take.
+    // A fallback socket would not get the longer timeout for the message data.
     properties.setProperty("mail." + server.getScheme() + ".socketFactory.fallback", "false");
     if (encrypted) {
-      // The library wraps a socket for that limit, takes it for one in the clear, and encrypts it
-      // once more (SocketFetcher.createSocket).
+      // For a write timeout, the library wraps the socket, treats it as unencrypted, and
+// applies TLS a second time (SocketFetcher.createSocket).
       properties.remove("mail.smtps.writetimeout");
     }
     Session session = Session.getInstance(properties);
@@ -166,22 +171,22 @@ final class MailSender {
       } finally {
         close(transport);
       }
-      return new Receipt.Taken("The mail server took it");
+      return new Receipt.Taken("The mail server accepted the message");
     } catch (AuthenticationFailedException wrong) {
-      return new Receipt.Refused("The mail server does not accept user and password");
+      return new Receipt.Refused("The mail server rejected the user name or password");
     } catch (SendFailedException refused) {
       if (count(refused.getValidSentAddresses()) > 0) {
-        // The others would get it again and again for the sake of one.
-        String said = "The mail server took it, but not for " + left(refused);
+        // A retry would send duplicates to the accepted recipients.
+        String said = "The mail server accepted the message, but not for " + left(refused);
         LOG.log(Level.WARNING, said);
         return new Receipt.Taken(said, said);
       }
-      return new Receipt.Refused("The mail server refused it: " + firstLine(refused));
+      return new Receipt.Refused("The mail server rejected the message: " + firstLine(refused));
     } catch (MessagingException failure) {
       return new Receipt.Later(
           untrusted(failure)
               .map(Receipt::untrusted)
-              .orElseGet(() -> "The mail was not sent: " + firstLine(failure)),
+              .orElseGet(() -> "The email could not be sent: " + firstLine(failure)),
           Duration.ZERO);
     }
   }
@@ -193,12 +198,14 @@ final class MailSender {
         .findFirst();
   }
 
-  /** What was taken is taken, however the server says goodbye. */
+  /**
+ * A failure to close does not affect a message that was already accepted.
+ */
   private static void close(Transport transport) {
     try {
       transport.close();
     } catch (MessagingException unfriendly) {
-      LOG.log(Level.DEBUG, "A mail server did not say goodbye", unfriendly);
+      LOG.log(Level.DEBUG, "Could not close the SMTP connection", unfriendly);
     }
   }
 
@@ -214,7 +221,9 @@ final class MailSender {
         .collect(Collectors.joining(", "));
   }
 
-  /** Never sends a password in the clear, nor anything to a server that is not who it says. */
+  /**
+ * Requires TLS when a password is used, and verifies the server's identity.
+ */
   private Properties properties(URI server, boolean password) {
     String protocol = "mail." + server.getScheme() + ".";
     Properties properties = new Properties();
@@ -258,7 +267,9 @@ final class MailSender {
     return letter;
   }
 
-  /** What stands behind an end of a line would be a header of its own. */
+  /**
+ * Removes line breaks to prevent header injection.
+ */
   static String oneLine(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ").strip();
   }

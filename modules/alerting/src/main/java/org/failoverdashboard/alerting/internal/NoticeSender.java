@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a notice to a channel, whatever takes it there. */
+/**
+ * Sends a notification over HTTP or SMTP, depending on the channel type.
+ */
 final class NoticeSender {
   private final NoticeBodies bodies;
   private final HttpSender web;
@@ -32,17 +34,16 @@ final class NoticeSender {
   }
 
   /**
-   * Why nothing is ever sent there, a sentence. Asked before each notice as well: a name may lead
-   * elsewhere since it was saved.
-   */
+ * Returns why the target's address is forbidden, if it is. Checked before every delivery, because DNS records can change.
+ */
   static Optional<String> refusal(ChannelTarget target) {
     return Optional.ofNullable(URI.create(target.address()).getHost())
         .flatMap(ForbiddenAddresses::refusal);
   }
 
   /**
-   * @param channel its name
-   */
+ * @param channel the channel name
+ */
   Receipt send(Notice notice, ChannelTarget target, String channel) throws InterruptedException {
     Optional<String> refusal = refusal(target);
     if (refusal.isPresent()) {
@@ -53,11 +54,13 @@ final class NoticeSender {
         : web.send(target, bodies.of(notice, target, channel, time.now()));
   }
 
-  /** What a channel said to a notice. */
+  /**
+ * The result of a delivery attempt.
+ */
   sealed interface Receipt {
     /**
-     * @param leftOut who did not get it though others did, a sentence; null when all did
-     */
+ * @param leftOut a message about rejected recipients; null if all were accepted
+ */
     record Taken(String said, @Nullable String leftOut) implements Receipt {
       Taken(String said) {
         this(said, null);
@@ -65,20 +68,23 @@ final class NoticeSender {
     }
 
     /**
-     * It takes nothing now.
-     *
-     * @param wanted how long it wants to be left alone; zero when it does not say
-     */
+ * The receiver is temporarily unavailable.
+ * @param wanted the delay that it requested, or zero
+ */
     record Later(String why, Duration wanted) implements Receipt {}
 
-    /** Why nothing is sent over a connection that is not safe, a sentence. */
+    /**
+ * Describes a failed TLS handshake.
+ */
     static String untrusted(SSLException why) {
-      return "Its certificate is not trusted, or it speaks no TLS. If your own authority signed it,"
-          + " name that in FAILOVER_ALERTS_CA_FILE. "
+      return "The receiver's certificate is not trusted, or it does not support TLS. For a"
++ " private CA, set FAILOVER_ALERTS_CA_FILE. "
           + why.getMessage();
     }
 
-    /** It does not want this one as it is; another it may take. */
+    /**
+ * The receiver rejected this notification but may accept others.
+ */
     record Refused(String why) implements Receipt {}
   }
 }

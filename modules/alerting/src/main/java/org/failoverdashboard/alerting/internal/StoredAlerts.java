@@ -31,31 +31,41 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Alerts in the control database: each change and its event are one transaction. */
+/**
+ * Stores alerts in the control database. Each change and its event share one transaction.
+ */
 final class StoredAlerts implements Alerts {
   private static final String RETELL = "update alert set summary = ? where id = ?";
 
   private static final String RESOLVE =
       "update alert set resolved_at = ? where id = ? and resolved_at is null";
 
-  /** Whoever says so last, so that an alert can be handed over. */
+  /**
+ * The latest acknowledgment wins, so that an alert can be handed over.
+ */
   private static final String ACKNOWLEDGE =
       """
       update alert set acknowledged_at = ?, acknowledged_by = ?, acknowledged_reason = ?
        where id = ? and resolved_at is null and acknowledged_by is distinct from ?\
       """;
 
-  /** What became of them stands among the events. */
+  /**
+ * The events of deleted alerts remain in the history.
+ */
   private static final String FORGET =
       "delete from alert where resolved_at < clock_timestamp() - interval '90 days'";
 
-  /** So long work on a cluster explains its warnings when it is done. */
+  /**
+ * How long warnings stay silenced after maintenance ends.
+ */
   private static final Duration AFTERWARDS = Duration.ofMinutes(1);
 
-  /** So often that is written down while the work goes on. */
+  /**
+ * How often the stored silence is extended during maintenance.
+ */
   private static final Duration RENEWED = Duration.ofSeconds(10);
 
-  private static final String IN_HAND = "has the incident in hand";
+  private static final String IN_HAND = "assigned to the incident";
 
   private final Transactions transactions;
   private final ChannelRows rows;
@@ -68,9 +78,9 @@ final class StoredAlerts implements Alerts {
   private volatile List<Alert> lasting = List.of();
 
   /**
-   * @param declared tells all clusters, as the inventory has them
-   * @param incident puts the one that an alert comes of into somebody's hands as well
-   */
+ * @param declared supplies all clusters in the inventory
+ * @param incident assigns an alert's incident to the user who acknowledged the alert
+ */
   StoredAlerts(
       Transactions transactions,
       ChannelRows rows,
@@ -95,7 +105,9 @@ final class StoredAlerts implements Alerts {
     return lasting;
   }
 
-  /** Those that were open when that could last be read: the control database may be away. */
+  /**
+ * Returns the last known open alerts, for use while the control database is unavailable.
+ */
   List<Alert> lasting() {
     return lasting;
   }
@@ -144,19 +156,19 @@ final class StoredAlerts implements Alerts {
 
   private DomainEvent acknowledged(Alert alert, Actor by, String why) {
     return events.of(
-        alert, "alert.acknowledged", by, why.isEmpty() ? by.name() + " has it in hand" : why);
+        alert, "alert.acknowledged", by, why.isEmpty() ? by.name() + " acknowledged the alert" : why);
   }
 
   private static String refusal(Alert alert) {
     Alert.Acknowledged taken = alert.acknowledged();
     return taken == null || !alert.isOpen()
-        ? "The alert is over; there is nothing to look after."
-        : taken.by() + " has it in hand since " + taken.at() + ".";
+        ? "The alert is resolved and can no longer be acknowledged."
+        : taken.by() + " already acknowledged the alert at " + taken.at() + ".";
   }
 
   /**
-   * @param by the observer that looked
-   */
+ * @param by the instance that evaluated the rules
+ */
   void change(List<AlertChange> changes, Actor by) {
     List<Silence> works = Notices.silences(List.of(), declared.get());
     if (changes.isEmpty() && works.isEmpty()) {
@@ -199,7 +211,7 @@ final class StoredAlerts implements Alerts {
               Sql.update(connection, RETELL, summary, alert.id());
           case AlertChange.Resolved(Alert alert) -> {
             if (Sql.update(connection, RESOLVE, now, alert.id()) == 1) {
-              told.add(events.of(alert, "alert.resolved", by, "No longer: " + alert.summary()));
+              told.add(events.of(alert, "alert.resolved", by, "Resolved: " + alert.summary()));
             }
           }
         }
@@ -215,7 +227,9 @@ final class StoredAlerts implements Alerts {
     });
   }
 
-  /** The work is itself what some alerts are about: they end a little after it, unheard. */
+  /**
+ * Extends maintenance silences, because the alerts that maintenance causes resolve after it.
+ */
   private void outlast(
       Connection connection, List<Silence> works, List<AlertChange> changes, Instant now)
       throws SQLException {

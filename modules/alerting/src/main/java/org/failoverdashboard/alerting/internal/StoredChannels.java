@@ -50,11 +50,15 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Channels, routes and silences in the control database: each change and its event together. */
+/**
+ * Stores channels, routes and silences in the control database. Each change and its event share one transaction.
+ */
 final class StoredChannels implements Channels {
   private static final Duration LONGEST_SILENCE = Duration.ofDays(90);
 
-  /** What keeps an alert until it is over, and would keep a test as well. */
+  /**
+ * Receivers that keep a test alert open until it is explicitly resolved.
+ */
   private static final Set<ChannelType> ENDED_BY_HAND =
       EnumSet.of(ChannelType.PAGERDUTY, ChannelType.WEBHOOK);
 
@@ -91,10 +95,9 @@ final class StoredChannels implements Channels {
   }
 
   /**
-   * Where each channel is, by its name; without those whose address cannot be read now.
-   *
-   * @param leading whether this observer sends to them, so that it is their trouble
-   */
+ * Returns the targets that can be decrypted, by channel name.
+ * @param leading whether this instance is the leader, which records decryption errors
+ */
   Map<String, ChannelTarget> targets(boolean leading) {
     return transactions.run(connection -> {
       Map<String, ChannelTarget> targets = new HashMap<>();
@@ -112,7 +115,7 @@ final class StoredChannels implements Channels {
   public Channel save(String name, @Nullable ChannelForm form, Actor by) {
     TargetCheck.name(name);
     if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send at least an address.");
+      throw new InvalidInputException("", "The request has no body. Send at least an address.");
     }
     Optional<ChannelTarget> before = transactions.run(connection -> before(connection, name));
     ChannelTarget target =
@@ -144,7 +147,7 @@ final class StoredChannels implements Channels {
             events.of(
                 "alert.channel_saved",
                 by,
-                "Alerts go to the channel " + name,
+                "Saved notification channel " + name,
                 Map.of("channel", name, "type", target.type().name(), "shown", shown))));
     return saved;
   }
@@ -171,7 +174,7 @@ final class StoredChannels implements Channels {
             events.of(
                 "alert.channel_deleted",
                 by,
-                "No alerts go to the channel " + name + " any more",
+                "Notification channel " + name + " was deleted",
                 Map.of("channel", name))));
     return name;
   }
@@ -193,7 +196,7 @@ final class StoredChannels implements Channels {
             "test",
             "test",
             Severity.WARNING,
-            "This is a test by %s; nothing is wrong".formatted(by.name()),
+            "Test notification sent by %s. No action is required".formatted(by.name()),
             null,
             null,
             List.of(),
@@ -222,7 +225,7 @@ final class StoredChannels implements Channels {
       };
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return new Tried(false, "The program ends.");
+      return new Tried(false, "Failover Dashboard is shutting down.");
     }
   }
 
@@ -251,7 +254,7 @@ final class StoredChannels implements Channels {
             events.of(
                 "alert.routes_changed",
                 by,
-                "Alerts find their way by %d routes".formatted(checked.size()),
+                "Alert routes updated (%d in total)".formatted(checked.size()),
                 Map.of("routes", checked.size()))));
     return checked;
   }
@@ -270,7 +273,9 @@ final class StoredChannels implements Channels {
     });
   }
 
-  /** The address of a mail server is no secret; others may hold one. */
+  /**
+ * Exports the address only for email, because other addresses can contain a secret.
+ */
   private static NamedChannel exported(String name, ChannelTarget target) {
     boolean mail = target.type() == ChannelType.EMAIL;
     return new NamedChannel(
@@ -315,7 +320,7 @@ final class StoredChannels implements Channels {
       List<String> names = rows.all(connection).stream().map(Channel::name).toList();
       RouteTable routeTable = RouteTable.among(Set.copyOf(names), rows.routes(connection));
       if (row.id().equals(AlertTable.DATABASE_AWAY)) {
-        // Whoever tells of it cannot ask for the routes.
+        // Routes cannot be read during a control database outage.
         return names.stream().map(name -> new Hearer(name, 0)).toList();
       }
       if (Notices.silences(rows.silences(connection, now), about.stream().toList()).stream()
@@ -334,7 +339,7 @@ final class StoredChannels implements Channels {
   private Cluster known(String cluster) {
     return clusters
         .apply(cluster)
-        .orElseThrow(() -> new InvalidInputException("cluster", "is no cluster that is watched"));
+        .orElseThrow(() -> new InvalidInputException("cluster", "is not a monitored cluster"));
   }
 
   @Override
@@ -347,7 +352,7 @@ final class StoredChannels implements Channels {
   @Override
   public Silence silence(@Nullable SilenceForm form, Actor by) {
     if (form == null) {
-      throw new InvalidInputException("", "The request has no body; send minutes and a reason.");
+      throw new InvalidInputException("", "The request has no body. Send minutes and a reason.");
     }
     Integer minutes = form.minutes();
     if (minutes == null || minutes < 1 || minutes > LONGEST_SILENCE.toMinutes()) {
@@ -391,7 +396,7 @@ final class StoredChannels implements Channels {
               id,
               now);
       if (ended == 0) {
-        throw new NotInInventoryException("There is no silence " + id + " that lasts.");
+        throw new NotInInventoryException("Silence " + id + " does not exist or has expired.");
       }
       history.append(
           connection,
@@ -399,7 +404,7 @@ final class StoredChannels implements Channels {
               events.of(
                   "alert.silence_ended",
                   by,
-                  "Alerts are told again",
+                  "The silence was ended and notifications resume",
                   Map.of("silence", id.toString()))));
       return id;
     });

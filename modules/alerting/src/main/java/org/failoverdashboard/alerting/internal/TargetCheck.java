@@ -27,9 +27,13 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/** Reads where somebody wants alerts to be sent, and says what is wrong with it. */
+/**
+ * Validates a channel form and converts it to a {@link ChannelTarget}.
+ */
 final class TargetCheck {
-  /** What stands at the end of an address and says who takes alerts there. */
+  /**
+ * Host name suffixes that identify the channel type.
+ */
   private static final Map<String, ChannelType> HOSTS =
       Map.of(
           "hooks.slack.com", SLACK,
@@ -47,7 +51,9 @@ final class TargetCheck {
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,39}");
   private static final int MOST_MAILBOXES = 50;
 
-  /** HTTP knows no others in its headers. */
+  /**
+ * The highest character code that is valid in an HTTP header.
+ */
   private static final int LAST_OF_HEADER = 255;
 
   private final ChannelForm form;
@@ -58,8 +64,8 @@ final class TargetCheck {
   }
 
   /**
-   * @throws InvalidInputException when no channel may be called so
-   */
+ * @throws InvalidInputException if the channel name is invalid
+ */
   static void name(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInputException(
@@ -68,8 +74,8 @@ final class TargetCheck {
   }
 
   /**
-   * @throws InvalidInputException with all that is wrong
-   */
+ * @throws InvalidInputException with all violations
+ */
   static ChannelTarget read(ChannelForm form) {
     TargetCheck check = new TargetCheck(form);
     ChannelTarget target = check.target();
@@ -78,9 +84,8 @@ final class TargetCheck {
   }
 
   /**
-   * Left out stays as it was, while the server is the same: no other one gets to know its secrets.
-   * An empty text takes something away.
-   */
+ * Fills omitted fields from the stored target, but only for the same server, so that secrets never reach another one. An empty string clears a field.
+ */
   static ChannelForm completed(ChannelForm form, ChannelTarget before) {
     String type = Reasons.stripped(form.type());
     boolean stays = Reasons.stripped(form.address()).isEmpty();
@@ -110,11 +115,13 @@ final class TargetCheck {
     }
   }
 
-  /** Where that is, without what may be a secret: in Slack's and Teams' addresses the path is. */
+  /**
+ * Formats the destination for display. Omits the path, which is a secret for Slack and Teams.
+ */
   static String shown(ChannelTarget target) {
     URI address = URI.create(target.address());
     String place = address.getScheme() + "://" + address.getRawAuthority();
-    return target.to().isEmpty() ? place : String.join(", ", target.to()) + " by " + place;
+    return target.to().isEmpty() ? place : String.join(", ", target.to()) + " via " + place;
   }
 
   private ChannelTarget target() {
@@ -139,7 +146,7 @@ final class TargetCheck {
     if (type != PAGERDUTY
         && type != EMAIL
         && secret.chars().anyMatch(each -> each > LAST_OF_HEADER)) {
-      wrong("secret", "holds a character that no header Authorization can have");
+      wrong("secret", "contains a character that is not valid in an Authorization header");
     }
     String user = text("user", form.user());
     String sender = text("sender", form.sender());
@@ -165,7 +172,7 @@ final class TargetCheck {
               + Stream.of(ChannelType.values())
                   .map(type -> type.name().toLowerCase(Locale.ROOT))
                   .collect(Collectors.joining(", "))
-              + ", or left out");
+              + ", or omitted");
     }
     return found;
   }
@@ -189,16 +196,16 @@ final class TargetCheck {
     try {
       URI uri = new URI(address);
       if (address.isEmpty()) {
-        wrong("address", "is required: where to send, such as https://hooks.slack.com/services/…");
+        wrong("address", "is required: the receiver's URL, such as https://hooks.slack.com/services/…");
       } else if (uri.getHost() == null) {
-        wrong("address", "must be a whole address, such as https://example.com/alerts");
+        wrong("address", "must be an absolute URL, such as https://example.com/alerts");
       } else if (uri.getRawUserInfo() != null) {
-        wrong("address", "must hold no user and no password; they have fields of their own");
+        wrong("address", "must not contain credentials; use the user and secret fields");
       }
       return uri;
     } catch (URISyntaxException unreadable) {
-      // What the parser says quotes the address, which may hold a secret.
-      wrong("address", "cannot be read: a character in it stands in no address");
+      // The parser's message quotes the address, which may contain a secret.
+      wrong("address", "is not a valid URL");
       return URI.create("");
     }
   }
@@ -206,7 +213,7 @@ final class TargetCheck {
   private List<String> recipients() {
     List<@Nullable String> given = Objects.requireNonNullElse(form.to(), List.of());
     if (given.isEmpty() || given.size() > MOST_MAILBOXES) {
-      wrong("to", "is required: 1 to " + MOST_MAILBOXES + " addresses of those who get the mails");
+      wrong("to", "is required: 1 to " + MOST_MAILBOXES + " recipient addresses");
     }
     return given.stream().map(one -> mailbox("to", text("to", one))).toList();
   }

@@ -8,10 +8,14 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.OneInstance;
 
-/** Work on the control database that is done as a whole, or not at all. */
+/**
+ * Runs work in a control database transaction.
+ */
 @OneInstance
 final class Transactions {
-  /** Some work over one connection. */
+  /**
+ * The statements of one transaction.
+ */
   @FunctionalInterface
   interface Work<T> {
     T on(Connection connection) throws SQLException;
@@ -27,8 +31,8 @@ final class Transactions {
   }
 
   /**
-   * @throws ControlDatabaseException when the control database does not answer
-   */
+ * @throws ControlDatabaseException if the transaction fails
+ */
   <T> T run(Work<T> work) {
     database.requireMigrated();
     try (Connection connection = control.getConnection()) {
@@ -44,7 +48,7 @@ final class Transactions {
         connection.setAutoCommit(true);
       }
     } catch (SQLException failure) {
-      throw new ControlDatabaseException("The control database does not answer now.", failure);
+      throw new ControlDatabaseException("The control database is unavailable.", failure);
     }
   }
 }
