@@ -65,7 +65,7 @@ class AlertTableTest {
           Fleets.SINCE,
           null,
           2,
-          "It answered 401",
+          "The receiver returned HTTP 401",
           Fleets.SINCE);
 
   /** What is seen, and what somebody has to know of it: nothing else. */
@@ -88,22 +88,21 @@ class AlertTableTest {
         new Case(
             "nobody takes writes",
             seen(with(dead, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
-            Map.of("orders/primary-lost", "The primary orders-1 is lost, and nobody takes writes")),
+            Map.of("orders/primary-lost", "Primary orders-1 has failed and the cluster does not accept writes")),
         new Case(
             "nobody may take over",
             seen(with(dead, incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),
             Map.of(
                 "orders/primary-lost",
-                "The primary orders-1 is lost, and nobody takes writes",
+                "Primary orders-1 has failed and the cluster does not accept writes",
                 "orders/failover-refused",
-                "Nobody was promoted, an operator has to decide: loss is not allowed")),
+                "Failover is blocked (operator action required): loss is not allowed")),
         new Case(
             "the program waits before it replaces it",
             seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(31)))),
             Map.of(
                 "orders/failover-refused",
-                "Nobody was promoted, the program fails over by itself at 03:00:31 UTC: loss is not"
-                    + " allowed")),
+                "Failover is blocked (automatic failover starts at 03:00:31 UTC): loss is not allowed")),
         new Case(
             "another program is to replace it",
             seen(
@@ -113,15 +112,14 @@ class AlertTableTest {
                     List.of(incident("orders", Incident.State.BLOCKED, null, BLOCKED)))),
             Map.of(
                 "orders/not-replaced",
-                "The primary orders-1 is lost, and whoever manages the cluster has promoted"
-                    + " nobody")),
+                "Primary orders-1 has failed and the external failover manager has not promoted a standby")),
         new Case(
             "a standby took over",
             seen(
                 with(WELL, incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE))),
             Map.of(
                 "orders/failover",
-                "orders-2 took over from orders-1: 870 ms without writes, nothing lost")),
+                "orders-2 replaced orders-1 as primary: 870 ms without writes, no data lost")),
         new Case(
             "a standby took over that lacked something",
             seen(
@@ -133,8 +131,7 @@ class AlertTableTest {
                         incident("orders", Incident.State.RESOLVED, 870L, CONFIRMED, WRITABLE)))),
             Map.of(
                 "orders/failover",
-                "orders-2 took over from orders-1: 870 ms without writes, at least 20.0 kB may be"
-                    + " lost")),
+                "orders-2 replaced orders-1 as primary: 870 ms without writes, at least 20.0 kB may be lost")),
         new Case(
             "a drill has taken the primary away",
             seen(
@@ -174,7 +171,7 @@ class AlertTableTest {
         new Case(
             "the only standby is gone",
             seen(cluster("orders", DEGRADED, PRIMARY, DOWN)),
-            Map.of("orders/no-standby", "No standby is left: orders-2 gone")),
+            Map.of("orders/no-standby", "No standby is streaming: orders-2 unavailable")),
         new Case(
             "an operator works on the only standby",
             seen(cluster("orders", DEGRADED, PRIMARY, MAINTENANCE)),
@@ -182,7 +179,7 @@ class AlertTableTest {
         new Case(
             "one of two standbys is gone",
             seen(three(DOWN, Duration.ZERO)),
-            Map.of("orders/standby-away", "Standby away: orders-2")),
+            Map.of("orders/standby-away", "Standby unavailable: orders-2")),
         new Case(
             "a standby is behind",
             seen(three(STREAMING, Duration.ofHours(24))),
@@ -197,7 +194,7 @@ class AlertTableTest {
                 found(
                     finding("replay-paused", Severity.FORBIDS_BOTH, "orders-2"),
                     finding("commits-would-wait", Severity.HOLDS_WRITES_UP, null))),
-            Map.of("orders/not-ready", "Not ready to lose its primary. It is commits-would-wait.")),
+            Map.of("orders/not-ready", "Not ready for failover. It is commits-would-wait.")),
         new Case(
             "only one of the standbys is barred, and a certificate ends",
             seen(
@@ -219,11 +216,11 @@ class AlertTableTest {
                 cluster("orders", DEGRADED, PRIMARY, DOWN)),
             Map.of(
                 "billing/no-standby",
-                "No standby is left: billing-2 gone",
+                "No standby is streaming: billing-2 unavailable",
                 "orders/no-standby",
-                "No standby is left: orders-2 gone",
+                "No standby is streaming: orders-2 unavailable",
                 "region b/region-lost",
-                "The region b is lost, with servers of 2 clusters: billing, orders")),
+                "Region b is unavailable. Affected clusters (2): billing, orders")),
         new Case(
             "a region is lost, and on one of its servers somebody works",
             seen(
@@ -232,22 +229,22 @@ class AlertTableTest {
                 worked("mail")),
             Map.of(
                 "billing/no-standby",
-                "No standby is left: billing-2 gone",
+                "No standby is streaming: billing-2 unavailable",
                 "orders/no-standby",
-                "No standby is left: orders-2 gone",
+                "No standby is streaming: orders-2 unavailable",
                 "region b/region-lost",
-                "The region b is lost, with servers of 3 clusters: billing, mail, orders")),
+                "Region b is unavailable. Affected clusters (3): billing, mail, orders")),
         new Case(
             "somebody works on all but one server of a region",
             seen(cluster("billing", DEGRADED, PRIMARY, DOWN), worked("mail"), worked("orders")),
-            Map.of("billing/no-standby", "No standby is left: billing-2 gone")),
+            Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
         new Case(
             "a region was emptied and switched off",
             seen(
                 Set.of("b"),
                 three(DOWN, Duration.ZERO),
                 cluster("billing", DEGRADED, PRIMARY, DOWN)),
-            Map.of("billing/no-standby", "No standby is left: billing-2 gone")),
+            Map.of("billing/no-standby", "No standby is streaming: billing-2 unavailable")),
         new Case(
             "who sees nobody knows of no region that it is lost",
             seen(
@@ -277,15 +274,15 @@ class AlertTableTest {
                 Set.of()),
             Map.of(
                 "observer two/observer-lost",
-                "The observer two is gone",
+                "Failover Dashboard instance two is unresponsive",
                 "fleet/storm-brake",
-                "No automatic failover: 4 of 5 clusters fail together, everywhere",
+                "The mass-failover circuit breaker has suspended automatic failover: 4 of 5 clusters fail together, everywhere",
                 "channel pager/not-told",
-                "The channel pager does not take what it is sent. It answered 401",
+                "Delivery to channel pager is failing. The receiver returned HTTP 401",
                 "fleet/redis-away",
-                "Redis does not answer",
+                "Redis is unavailable",
                 "fleet/history-not-written",
-                "History is not written")));
+                "History cannot be written to the control database")));
   }
 
   @Test
@@ -331,8 +328,7 @@ class AlertTableTest {
                 "orders",
                 null,
                 List.of("team:shop"),
-                "ann ordered a failover that can lose data, and a second person has to approve it"
-                    + " until 20 Dec 03:10 UTC: 2.0 kB may be lost"));
+                "ann requested a failover that can lose data. A second user must approve it by 20 Dec 03:10 UTC: 2.0 kB may be lost"));
     assertThat(AlertTable.URGENT).contains("approval-waits");
   }
 
@@ -356,8 +352,7 @@ class AlertTableTest {
     assertThat(ScopeCheck.kind("switchover-called-off").hits().apply(seen))
         .extracting(Hit::summary)
         .containsExactly(
-            "The switchover that was set for 20 Dec 03:00 UTC did not take place: its window is"
-                + " over: orders-2 lags");
+            "The switchover scheduled for 20 Dec 03:00 UTC did not run: its window is over: orders-2 lags");
     assertThat(AlertFacts.calledOff(List.of(missed), now.plusSeconds(3_600))).isEmpty();
     assertThat(
             AlertFacts.calledOff(

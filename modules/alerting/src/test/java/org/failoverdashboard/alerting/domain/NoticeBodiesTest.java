@@ -59,7 +59,7 @@ class NoticeBodiesTest {
     JsonNode first = attachment.path("content").path("body").path(0);
     assertThat(first.path("type").asText()).isEqualTo("RichTextBlock");
     assertThat(first.path("inlines").path(0).path("text").asText())
-        .isEqualTo("Over: orders: " + SUMMARY);
+        .isEqualTo("Resolved: orders: " + SUMMARY);
   }
 
   @Test

@@ -353,7 +353,7 @@ class DeliveryIT {
     open();
 
     leaderDeliversUntil(() -> known("strict").failures() == 1);
-    assertThat(known("strict").trouble()).startsWith("It answered 400");
+    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
     assertThat(known("strict").nextTryAt()).isNull();
     leaderDeliversUntil(() -> known("strict").failures() == 0);
 
@@ -376,7 +376,7 @@ class DeliveryIT {
     assertThat(time.now()).isBefore(begun.plusSeconds(4));
     assertThat(strict.taken().getFirst().toString()).contains("catalog").doesNotContain("orders");
     leaderDeliversUntil(() -> known("strict").toldAt() != null);
-    assertThat(known("strict").trouble()).startsWith("It answered 400");
+    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
 
     leaderDeliversUntil(() -> strict.taken().size() == 2);
     assertThat(strict.taken().getLast().toString()).contains("orders").doesNotContain("catalog");
@@ -398,7 +398,7 @@ class DeliveryIT {
     assertThat(time.now()).isBefore(begun.plusSeconds(4));
     assertThat(strict.taken()).hasSize(1);
     assertThat(strict.taken().getFirst().toString()).contains("no-primary");
-    assertThat(known("strict").trouble()).startsWith("It answered 400");
+    assertThat(known("strict").trouble()).startsWith("The receiver returned HTTP 400");
     assertThat(alerts.open())
         .filteredOn(alert -> alert.toldTo("strict").isPresent())
         .extracting(Alert::kind)
@@ -511,7 +511,7 @@ class DeliveryIT {
     assertThat(channels.targets(false)).containsOnlyKeys("open");
     assertThat(known("closed").failures()).as("whoever leads may read it").isZero();
     assertThat(channels.targets(true)).containsOnlyKeys("open");
-    assertThat(known("closed").trouble()).startsWith("Its address cannot be read");
+    assertThat(known("closed").trouble()).startsWith("The channel address cannot be decrypted");
     assertThat(known("closed").failures()).isEqualTo(2);
   }
 
@@ -533,7 +533,7 @@ class DeliveryIT {
   @Test
   void aChannelThatHasNothingToTakeOrTookATestIsWellAgain() throws SQLException {
     Receiver receiver = channel("here", ChannelType.WEBHOOK);
-    String failed = "update alert_channel set failures = 2, trouble = 'It answered 503'";
+    String failed = "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
 
     control.execute(failed);
     observers.forEach(Delivery::deliver);
@@ -575,7 +575,7 @@ class DeliveryIT {
 
     assertThat(channels.test("here", ANN).taken()).isFalse();
     assertThat(channels.test("here", ANN).taken()).isTrue();
-    assertThat(receiver.taken().getFirst().path("text").asText()).contains("a test by ann");
+    assertThat(receiver.taken().getFirst().path("text").asText()).contains("Test notification sent by ann");
   }
 
   /** Whoever keeps alerts until they are over would keep it for ever. */

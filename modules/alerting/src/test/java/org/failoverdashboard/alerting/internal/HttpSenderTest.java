@@ -69,7 +69,7 @@ class HttpSenderTest {
     receiver.answerNext(429);
 
     assertThat(send(receiver.address()))
-        .isEqualTo(new Receipt.Later("It answered 429", Duration.ofSeconds(seconds)));
+        .isEqualTo(new Receipt.Later("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
   }
 
   @Test
@@ -80,7 +80,7 @@ class HttpSenderTest {
     assertThat(send(address))
         .isInstanceOfSatisfying(
             Receipt.Later.class,
-            later -> assertThat(later.why()).isEqualTo("Nobody answers there"));
+            later -> assertThat(later.why()).isEqualTo("Could not connect to the receiver"));
   }
 
   /** It would be shown to whoever sees the channel, and told to others. */
@@ -109,7 +109,7 @@ class HttpSenderTest {
       assertThat(sent(plain, ofCompany))
           .isInstanceOfSatisfying(
               Receipt.Later.class,
-              later -> assertThat(later.why()).contains("name that in FAILOVER_ALERTS_CA_FILE"));
+              later -> assertThat(later.why()).contains("set FAILOVER_ALERTS_CA_FILE"));
       assertThat(sent(companys, ofWorld)).isInstanceOf(Receipt.Taken.class);
       assertThat(sent(companys, ofCompany)).isInstanceOf(Receipt.Taken.class);
       assertThat(sent(trusting(Optional.of(directory.resolve("missing.pem"))), ofWorld))

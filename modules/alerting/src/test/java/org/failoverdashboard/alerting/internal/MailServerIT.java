@@ -73,7 +73,7 @@ class MailServerIT {
   @Test
   void aWrongPasswordIsSaid() {
     assertThat(send(server.tls(), "wrong", Optional.of(server.certificate())))
-        .isEqualTo(new Receipt.Refused("The mail server does not accept user and password"));
+        .isEqualTo(new Receipt.Refused("The mail server rejected the user name or password"));
   }
 
   private Receipt send(String address, String password, Optional<Path> authorities) {

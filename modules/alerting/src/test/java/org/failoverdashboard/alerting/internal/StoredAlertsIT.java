@@ -93,7 +93,7 @@ class StoredAlertsIT {
     assertThat(taken.acknowledged()).extracting(Alert.Acknowledged::by).isEqualTo("ann");
     assertThatThrownBy(() -> alerts.acknowledge(alert.id(), ANN, "again"))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("ann has it in hand");
+        .hasMessageContaining("ann already acknowledged");
 
     alerts.change(List.of(new AlertChange.Retold(alert, "8 min behind")), OBSERVER);
     alerts.change(List.of(new AlertChange.Resolved(alert)), OBSERVER);
@@ -106,7 +106,7 @@ class StoredAlertsIT {
         .containsExactly("alert.opened", "alert.acknowledged", "alert.resolved");
     assertThatThrownBy(() -> alerts.acknowledge(alert.id(), ANN, "late"))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("is over");
+        .hasMessageContaining("is resolved");
   }
 
   @Test

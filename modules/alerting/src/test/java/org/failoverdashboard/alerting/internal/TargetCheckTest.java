@@ -41,7 +41,7 @@ class TargetCheckTest {
     assertThat(target.type()).isEqualTo(ChannelType.EMAIL);
     assertThat(target.sender()).isEqualTo("ann@example.com");
     assertThat(TargetCheck.shown(target))
-        .isEqualTo("bob@example.com by smtp://mail.example.com:587");
+        .isEqualTo("bob@example.com via smtp://mail.example.com:587");
   }
 
   @Test
@@ -62,8 +62,8 @@ class TargetCheckTest {
       textBlock =
           """
           -         | -                            | -       | -     | address | is required
-          -         | example.com                  | -       | -     | address | a whole address
-          -         | https://exa mple.com         | -       | -     | address | cannot be read
+          -         | example.com                  | -       | -     | address | a absolute URL
+          -         | https://exa mple.com         | -       | -     | address | is not a valid URL
           -         | https://ann:pw@example.com   | -       | -     | address | no user and no password
           -         | ftp://example.com            | -       | -     | address | must begin with https
           fax       | https://example.com          | -       | -     | type    | must be one of
