@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A problem that needs an operator's attention, from when it opens until it resolves.
+ *
  * @param subject a cluster name, or another subject such as {@code region eu-west-1}
  * @param kind the id of the alert rule, as listed in docs/alerts.md
  * @param summary a readable description; its figures are updated while the alert is open
@@ -35,17 +36,16 @@ public record Alert(
     @Nullable Instant resolvedAt,
     List<Told> told) {
 
-  /**
- * Records which user acknowledged an alert, when and why.
- */
+  /** Records which user acknowledged an alert, when and why. */
   public record Acknowledged(String by, Instant at, String reason) {}
 
   /**
- * Records that a channel was notified of an alert.
- * @param notice the id of the notification, which may cover several alerts
- * @param inHand whether the acknowledgment was also sent (PagerDuty only)
- * @param over whether the resolution was also sent
- */
+   * Records that a channel was notified of an alert.
+   *
+   * @param notice the id of the notification, which may cover several alerts
+   * @param inHand whether the acknowledgment was also sent (PagerDuty only)
+   * @param over whether the resolution was also sent
+   */
   public record Told(
       String channel,
       UUID notice,
@@ -59,17 +59,13 @@ public record Alert(
     told = List.copyOf(told);
   }
 
-  /**
- * Returns a key that is unique among open alerts.
- */
+  /** Returns a key that is unique among open alerts. */
   @JsonProperty
   public String key() {
     return subject + "/" + kind;
   }
 
-  /**
- * Returns the recommended action, or null if this version does not know the alert kind.
- */
+  /** Returns the recommended action, or null if this version does not know the alert kind. */
   @JsonProperty
   public @Nullable String remedy() {
     return AlertTable.remedy(kind).orElse(null);
@@ -80,9 +76,7 @@ public record Alert(
     return resolvedAt == null;
   }
 
-  /**
- * Returns the state of this alert at a time when it was open.
- */
+  /** Returns the state of this alert at a time when it was open. */
   public Alert asOf(Instant moment) {
     return new Alert(
         id,
@@ -109,9 +103,7 @@ public record Alert(
             .toList());
   }
 
-  /**
- * Returns a copy with the given notification records.
- */
+  /** Returns a copy with the given notification records. */
   public Alert with(List<Told> others) {
     return new Alert(
         id,
@@ -128,9 +120,7 @@ public record Alert(
         others);
   }
 
-  /**
- * Returns a copy that was resolved at the given time.
- */
+  /** Returns a copy that was resolved at the given time. */
   public Alert endedAt(Instant end) {
     return new Alert(
         id,

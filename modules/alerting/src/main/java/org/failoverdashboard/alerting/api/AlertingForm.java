@@ -5,14 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The channels and routes of an inventory document. Null means omitted.
+ *
  * @param routes the complete, ordered list of routes
  */
 public record AlertingForm(
     @Nullable List<@Nullable NamedChannel> channels, @Nullable List<@Nullable Route> routes) {
 
-  /**
- * A {@link ChannelForm} with the channel's name.
- */
+  /** A {@link ChannelForm} with the channel's name. */
   public record NamedChannel(
       @Nullable String name,
       @Nullable String type,

@@ -1,22 +1,14 @@
 package org.failoverdashboard.alerting.api;
 
-/**
- * The kinds of receiver that notifications can be sent to.
- */
+/** The kinds of receiver that notifications can be sent to. */
 public enum ChannelType {
-  /**
- * Does its own grouping, routing and silencing. Open alerts must be resent periodically.
- */
+  /** Does its own grouping, routing and silencing. Open alerts must be resent periodically. */
   ALERTMANAGER,
   EMAIL,
   PAGERDUTY,
   SLACK,
-  /**
- * Microsoft Teams, through a Power Automate workflow.
- */
+  /** Microsoft Teams, through a Power Automate workflow. */
   TEAMS,
-  /**
- * Any receiver of the Alertmanager webhook format.
- */
+  /** Any receiver of the Alertmanager webhook format. */
   WEBHOOK
 }

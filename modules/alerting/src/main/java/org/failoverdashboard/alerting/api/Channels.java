@@ -7,71 +7,64 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages notification channels, routes and silences. Invalid input causes {@link org.failoverdashboard.regions.api.errors.InvalidInputException}; an unknown name or id causes {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
+ * Manages notification channels, routes and silences. Invalid input causes {@link
+ * org.failoverdashboard.regions.api.errors.InvalidInputException}; an unknown name or id causes
+ * {@link org.failoverdashboard.regions.api.errors.NotInInventoryException}.
  */
 public interface Channels {
-  /**
- * The result of a test notification: whether it was accepted, and a readable message.
- */
+  /** The result of a test notification: whether it was accepted, and a readable message. */
   record Tried(boolean taken, String said) {}
 
-  /**
- * Returns all channels, sorted by name.
- */
+  /** Returns all channels, sorted by name. */
   List<Channel> all();
 
   /**
- * Creates or updates a channel. Omitted fields keep their values unless the host changes, so that a secret is never sent to another host. New recipients are notified of all open alerts.
- */
+   * Creates or updates a channel. Omitted fields keep their values unless the host changes, so that
+   * a secret is never sent to another host. New recipients are notified of all open alerts.
+   */
   Channel save(String name, @Nullable ChannelForm form, Actor by);
 
   void delete(String name, Actor by);
 
-  /**
- * Sends a test notification and waits for the response.
- */
+  /** Sends a test notification and waits for the response. */
   Tried test(String name, Actor by);
 
   List<Route> routes();
 
-  /**
- * Replaces all routes.
- */
+  /** Replaces all routes. */
   List<Route> route(@Nullable List<@Nullable Route> routes, Actor by);
 
-  /**
- * Exports channels and routes in document form, without secrets.
- */
+  /** Exports channels and routes in document form, without secrets. */
   AlertingForm export();
 
   /**
- * Prepares the alerting part of an inventory import.
- * @param prune whether to delete channels that are missing from the document's channel list
- */
+   * Prepares the alerting part of an inventory import.
+   *
+   * @param prune whether to delete channels that are missing from the document's channel list
+   */
   DeclaredBeside declared(AlertingForm form, boolean prune);
 
   /**
- * Returns the channels that such an alert would notify now, earliest first. The list is empty if the alert would be silenced.
- * @param kind an id from docs/alerts.md
- * @param cluster the affected cluster, or null
- */
+   * Returns the channels that such an alert would notify now, earliest first. The list is empty if
+   * the alert would be silenced.
+   *
+   * @param kind an id from docs/alerts.md
+   * @param cluster the affected cluster, or null
+   */
   List<Hearer> hearers(@Nullable String kind, @Nullable String cluster);
 
-  /**
- * Returns the unexpired silences, earliest expiry first.
- */
+  /** Returns the unexpired silences, earliest expiry first. */
   List<Silence> silences();
 
   Silence silence(@Nullable SilenceForm form, Actor by);
 
-  /**
- * Expires a silence immediately.
- */
+  /** Expires a silence immediately. */
   void endSilence(UUID id, Actor by);
 
   /**
- * A channel that an alert would notify.
- * @param afterMinutes the escalation delay for an unacknowledged alert; 0 means immediately
- */
+   * A channel that an alert would notify.
+   *
+   * @param afterMinutes the escalation delay for an unacknowledged alert; 0 means immediately
+   */
   record Hearer(String channel, int afterMinutes) {}
 }

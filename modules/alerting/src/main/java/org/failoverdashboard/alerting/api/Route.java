@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends matching alerts to a set of channels. The first matching route applies.
+ *
  * @param matching null matches all alerts
  * @param channels channel names
  * @param goOn whether later routes are also evaluated
  * @param repeatMinutes the reminder interval for unacknowledged alerts; null means four hours
- * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation. Both escalation fields are serialized only when set, so that older versions can read other routes
+ * @param escalateMinutes how long an alert may stay unacknowledged; null disables escalation. Both
+ *     escalation fields are serialized only when set, so that older versions can read other routes
  * @param escalateTo the channels to notify on escalation
  */
 public record Route(
@@ -26,9 +28,7 @@ public record Route(
     escalateTo = known(escalateTo);
   }
 
-  /**
- * Creates a route without escalation.
- */
+  /** Creates a route without escalation. */
   public Route(
       @Nullable Scope matching,
       List<String> channels,

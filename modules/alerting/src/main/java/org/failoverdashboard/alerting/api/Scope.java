@@ -8,12 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the alerts for a route or silence. An alert must match every non-empty list.
+ *
  * @param clusters cluster names
  * @param regions region codes
  * @param tags cluster tags; one match is enough
  * @param kinds ids from docs/alerts.md
  * @param severities {@code CRITICAL} or {@code WARNING}
- * @param subjects subjects other than clusters, such as {@code observer two}. Serialized only when set, so that older versions can read other scopes
+ * @param subjects subjects other than clusters, such as {@code observer two}. Serialized only when
+ *     set, so that older versions can read other scopes
  */
 public record Scope(
     List<String> clusters,
@@ -24,9 +26,7 @@ public record Scope(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> subjects) {
   public static final Scope ALL = new Scope(List.of(), List.of(), List.of(), List.of(), List.of());
 
-  /**
- * Creates a scope that matches any subject.
- */
+  /** Creates a scope that matches any subject. */
   public Scope(
       List<String> clusters,
       List<String> regions,
@@ -45,9 +45,7 @@ public record Scope(
     subjects = known(subjects);
   }
 
-  /**
- * An omitted list matches everything.
- */
+  /** An omitted list matches everything. */
   private static List<String> known(@Nullable List<String> given) {
     return given == null ? List.of() : given.stream().filter(Objects::nonNull).toList();
   }

@@ -1,15 +1,9 @@
 package org.failoverdashboard.alerting.api;
 
-/**
- * The urgency of an alert.
- */
+/** The urgency of an alert. */
 public enum Severity {
-  /**
- * Needs immediate action: clients are affected, or will be at the next failure.
- */
+  /** Needs immediate action: clients are affected, or will be at the next failure. */
   CRITICAL,
-  /**
- * Can wait until working hours.
- */
+  /** Can wait until working hours. */
   WARNING
 }

@@ -5,6 +5,7 @@ import java.util.UUID;
 
 /**
  * Suppresses notifications for matching alerts for a period. The alerts are still displayed.
+ *
  * @param by the user who created the silence
  * @param reason the reason that the user gave
  */

@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to silence alerts.
+ *
  * @param matching null matches all alerts
  * @param minutes required
  * @param reason required

@@ -17,22 +17,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the alert rules and determines which alerts to open, update or resolve.
- * <p>Invariants: an alert opens or resolves only after its condition has been stable for the rule's delay, so flapping sends no notifications. An alert never resolves while its condition is unknown.
+ *
+ * <p>Invariants: an alert opens or resolves only after its condition has been stable for the rule's
+ * delay, so flapping sends no notifications. An alert never resolves while its condition is
+ * unknown.
  */
 public final class AlertEvaluator {
-  /**
- * The longest time that a condition must be absent before its alert resolves.
- */
+  /** The longest time that a condition must be absent before its alert resolves. */
   private static final Duration GONE = Duration.ofSeconds(10);
 
-  /**
- * No alert resolves this soon after startup, while incidents and probe results still load.
- */
+  /** No alert resolves this soon after startup, while incidents and probe results still load. */
   private static final Duration SETTLING = Duration.ofSeconds(30);
 
-  /**
- * For this long after an incident is assigned, its new critical alerts are acknowledged too.
- */
+  /** For this long after an incident is assigned, its new critical alerts are acknowledged too. */
   private static final Duration KNOWN = Duration.ofMinutes(5);
 
   private record Found(AlertKind kind, Hit hit) {
@@ -50,9 +47,9 @@ public final class AlertEvaluator {
   }
 
   /**
- * @param open all open alerts
- * @param nowNanos monotonic time
- */
+   * @param open all open alerts
+   * @param nowNanos monotonic time
+   */
   public List<AlertChange> look(AlertFacts seen, List<Alert> open, long nowNanos) {
     if (begunAt == null) {
       begunAt = nowNanos;
@@ -95,9 +92,7 @@ public final class AlertEvaluator {
     return changes;
   }
 
-  /**
- * The later of the incident assignment and the alert acknowledgment wins.
- */
+  /** The later of the incident assignment and the alert acknowledgment wins. */
   private static Optional<AlertChange> taken(Alert alert, @Nullable Incident incident) {
     Holder holder = holder(alert.kind(), incident);
     Alert.Acknowledged before = alert.acknowledged();
@@ -113,8 +108,9 @@ public final class AlertEvaluator {
   }
 
   /**
- * Whether an alert must notify despite the incident's assignment. A user who took the incident much earlier may not know that it got worse.
- */
+   * Whether an alert must notify despite the incident's assignment. A user who took the incident
+   * much earlier may not know that it got worse.
+   */
   public static boolean isNews(Severity severity, Instant openedAt, Holder holder) {
     return severity == Severity.CRITICAL && openedAt.isAfter(holder.since().plus(KNOWN));
   }
@@ -130,15 +126,14 @@ public final class AlertEvaluator {
   }
 
   /**
- * From the second match on, the delay counts from the start of the condition. One match is not enough, because an incident that is still loading may already have ended.
- */
+   * From the second match on, the delay counts from the start of the condition. One match is not
+   * enough, because an incident that is still loading may already have ended.
+   */
   private boolean isFoundAgain(Found news) {
     return differingSince.containsKey(news.key());
   }
 
-  /**
- * Returns the resolve delay, also for alert kinds that this version does not know.
- */
+  /** Returns the resolve delay, also for alert kinds that this version does not know. */
   private Duration gone(Alert alert) {
     return kind(alert.kind())
         .map(AlertKind::steady)
@@ -150,30 +145,22 @@ public final class AlertEvaluator {
     return kinds.stream().filter(kind -> kind.id().equals(id)).findFirst();
   }
 
-  /**
- * A change to an alert that results from an evaluation.
- */
+  /** A change to an alert that results from an evaluation. */
   public sealed interface AlertChange {
     /**
- * @param holder the assignee of the related incident, or null
- */
+     * @param holder the assignee of the related incident, or null
+     */
     record Opened(AlertKind kind, Hit hit, @Nullable Holder holder) implements AlertChange {
-      /**
- * Opens an unacknowledged alert.
- */
+      /** Opens an unacknowledged alert. */
       public Opened(AlertKind kind, Hit hit) {
         this(kind, hit, null);
       }
     }
 
-    /**
- * The related incident was assigned, which acknowledges the alert.
- */
+    /** The related incident was assigned, which acknowledges the alert. */
     record Taken(Alert alert, Holder holder) implements AlertChange {}
 
-    /**
- * The alert is still open and its summary changed.
- */
+    /** The alert is still open and its summary changed. */
     record Retold(Alert alert, String summary) implements AlertChange {}
 
     record Resolved(Alert alert) implements AlertChange {}

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The input to the alert rules: one instance's view of the system at a point in time.
+ *
  * @param at the time of the snapshot
  * @param storm null unless the mass-failover circuit breaker has tripped
  * @param sharing whether Redis is available
@@ -37,9 +38,7 @@ public record AlertFacts(
     List<Operation> unapproved,
     List<Appointment> calledOff,
     Set<String> closed) {
-  /**
- * How long the alert for a missed switchover stays open.
- */
+  /** How long the alert for a missed switchover stays open. */
   private static final Duration NEWS = Duration.ofHours(1);
 
   public AlertFacts {
@@ -52,8 +51,9 @@ public record AlertFacts(
   }
 
   /**
- * Returns recently missed switchovers that were not rescheduled. Those canceled in advance are excluded, because a user did that on purpose.
- */
+   * Returns recently missed switchovers that were not rescheduled. Those canceled in advance are
+   * excluded, because a user did that on purpose.
+   */
   public static List<Appointment> calledOff(List<Appointment> all, Instant now) {
     Set<String> setAgain =
         all.stream()
@@ -66,9 +66,7 @@ public record AlertFacts(
         .toList();
   }
 
-  /**
- * Returns each cluster's latest incident, if it is assigned, by cluster name.
- */
+  /** Returns each cluster's latest incident, if it is assigned, by cluster name. */
   Map<String, Incident> inHand() {
     return clusters.stream()
         .flatMap(watched ->

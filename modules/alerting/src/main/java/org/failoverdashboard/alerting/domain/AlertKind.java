@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An alert rule: its condition, severity and recommended action.
+ *
  * @param id a stable id that routes, silences and receivers refer to
  * @param steady how long the condition must hold before the alert opens
  * @param when describes what opens the alert
@@ -27,9 +28,11 @@ public record AlertKind(
     Function<AlertFacts, Stream<Hit>> hits) {
 
   /**
- * One match of an alert rule. The fields correspond to those of {@link org.failoverdashboard.alerting.api.Alert}.
- * @param since when the condition began; null if unknown
- */
+   * One match of an alert rule. The fields correspond to those of {@link
+   * org.failoverdashboard.alerting.api.Alert}.
+   *
+   * @param since when the condition began; null if unknown
+   */
   public record Hit(
       String subject,
       @Nullable String cluster,
@@ -37,9 +40,7 @@ public record AlertKind(
       List<String> tags,
       String summary,
       @Nullable Instant since) {
-    /**
- * Creates a match with an unknown start time.
- */
+    /** Creates a match with an unknown start time. */
     public Hit(
         String subject,
         @Nullable String cluster,
@@ -49,9 +50,7 @@ public record AlertKind(
       this(subject, cluster, region, tags, summary, null);
     }
 
-    /**
- * Creates a match that is not about a cluster.
- */
+    /** Creates a match that is not about a cluster. */
     static Hit of(String subject, @Nullable String region, String summary) {
       return new Hit(subject, null, region, List.of(), summary);
     }

@@ -35,12 +35,11 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines all alert rules. They are evaluated once per second, and docs/alerts.md is generated from them.
+ * Defines all alert rules. They are evaluated once per second, and docs/alerts.md is generated from
+ * them.
  */
 public final class AlertTable {
-  /**
- * One notification covers all failures in the region.
- */
+  /** One notification covers all failures in the region. */
   static final String REGION_LOST = "region-lost";
 
   public static final String DATABASE_AWAY = "control-database-away";
@@ -53,9 +52,7 @@ public final class AlertTable {
   private static final DateTimeFormatter SECOND =
       DateTimeFormatter.ofPattern("HH:mm:ss 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-  /**
- * Sent without the grouping delay, because clients cannot write.
- */
+  /** Sent without the grouping delay, because clients cannot write. */
   static final Set<String> URGENT =
       Set.of("primary-lost", "failover-refused", APPROVAL_WAITS, "failover");
 
@@ -71,8 +68,9 @@ public final class AlertTable {
   private static final String CERTIFICATE_ENDS = "certificate-ends";
 
   /**
- * Alerts that result from a primary failure and are acknowledged with its incident. Split brain is a separate problem, and an approval needs a different user.
- */
+   * Alerts that result from a primary failure and are acknowledged with its incident. Split brain
+   * is a separate problem, and an approval needs a different user.
+   */
   private static final Set<String> OF_INCIDENT =
       Set.of(
           "primary-lost",
@@ -86,43 +84,31 @@ public final class AlertTable {
 
   private static final Duration AT_ONCE = Duration.ZERO;
 
-  /**
- * Most failovers finish within this time and then raise only a warning.
- */
+  /** Most failovers finish within this time and then raise only a warning. */
   private static final Duration TAKEN_OVER = Duration.ofMillis(500);
 
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
   private static final Duration FIVE_MINUTES = Duration.ofMinutes(5);
 
-  /**
- * Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter.
- */
+  /** Follows the alert rules of CloudNativePG, pgmonitor and postgres_exporter. */
   private static final Duration LONGEST_LAG = Duration.ofMinutes(5);
 
   private static final long MOST_LAG = 50L << 20;
   private static final Duration PAUSED = Duration.ofMinutes(15);
 
-  /**
- * A probe reads only data that the server has in memory.
- */
+  /** A probe reads only data that the server has in memory. */
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(1);
 
   /** A synchronous standby on the other side of an ocean confirms within 300 ms. */
   private static final Duration LONGEST_COMMIT = Duration.ofMillis(500);
 
-  /**
- * How long commits must be stalled before the stall gets its own alert.
- */
+  /** How long commits must be stalled before the stall gets its own alert. */
   private static final Duration STALLED = Duration.ofSeconds(10);
 
-  /**
- * Smaller increases do not matter, however large they are relative to the baseline.
- */
+  /** Smaller increases do not matter, however large they are relative to the baseline. */
   private static final Duration NOTICED = Duration.ofMillis(20);
 
-  /**
- * Instances send a heartbeat every second.
- */
+  /** Instances send a heartbeat every second. */
   private static final Duration MISSED = Duration.ofSeconds(30);
 
   private static final Set<NodeState> AWAY =
@@ -133,9 +119,7 @@ public final class AlertTable {
           NodeState.REJECTING,
           NodeState.STARTING);
 
-  /**
- * Includes a suspected failure: if it lasts, no standby is able to confirm it.
- */
+  /** Includes a suspected failure: if it lasts, no standby is able to confirm it. */
   private static final Set<Diagnosis.Kind> UNUSABLE =
       Set.of(
           Diagnosis.Kind.NO_PRIMARY,
@@ -159,7 +143,7 @@ public final class AlertTable {
               "a primary failure is confirmed and no node accepts writes",
               "the cluster accepts writes again",
               "Follow the failover on the cluster page. If it is blocked, the"
-+ " failover-refused alert gives the reason.",
+                  + " failover-refused alert gives the reason.",
               incidents(
                   incident ->
                       isOpen(incident) && lostAt(incident).isPresent() && incident.rtoMs() == null,
@@ -173,7 +157,7 @@ public final class AlertTable {
               "a primary has failed and a safety rule blocks the failover",
               "a standby is promoted or the primary returns",
               "Clients cannot write. Check the reason on the cluster page. Restore the"
-+ " primary, or force a failover and accept the possible data loss.",
+                  + " primary, or force a failover and accept the possible data loss.",
               incidents(
                   Predicate.not(AlertTable::onlyWatched),
                   incident -> incident.state() == Incident.State.BLOCKED,
@@ -185,10 +169,10 @@ public final class AlertTable {
               CRITICAL,
               ONE_MINUTE,
               "the primary of a monitor-only cluster has failed and its failover"
-+ " manager has not promoted a standby",
+                  + " manager has not promoted a standby",
               "a standby is promoted or the primary returns",
               "Clients cannot write. Check the cluster's failover manager. For Patroni,"
-+ " run patronictl list and read the Patroni log on each host.",
+                  + " run patronictl list and read the Patroni log on each host.",
               incidents(
                   AlertTable::onlyWatched,
                   incident -> incident.state() == Incident.State.BLOCKED,
@@ -202,8 +186,8 @@ public final class AlertTable {
               "a requested failover can lose data and awaits approval by a second user",
               "the request is approved, rejected or expired",
               "The failover does not start without approval. Open any dashboard page,"
-+ " review the possible data loss, and approve or reject the request before"
-+ " it expires.",
+                  + " review the possible data loss, and approve or reject the request before"
+                  + " it expires.",
               AlertTable::unapproved),
           new AlertKind(
               "switchover-called-off",
@@ -212,7 +196,7 @@ public final class AlertTable {
               "a scheduled switchover did not run",
               "another switchover is scheduled, or one hour has passed",
               "The cluster is unchanged. Fix the cause, then schedule the switchover"
-+ " again on the cluster page.",
+                  + " again on the cluster page.",
               AlertTable::calledOff),
           new AlertKind(
               "failover",
@@ -221,7 +205,7 @@ public final class AlertTable {
               "a standby was promoted after a primary failure",
               "every standby streams from the new primary",
               "Check the incident report for the cause and any data loss. Rejoin the"
-+ " former primary as a standby if it does not rejoin automatically.",
+                  + " former primary as a standby if it does not rejoin automatically.",
               incidents(incident -> incident.rtoMs() != null, AlertTable::tookOver)),
           new AlertKind(
               NO_PRIMARY,
@@ -230,9 +214,9 @@ public final class AlertTable {
               "no primary is usable, but no failure is confirmed",
               "a primary is usable again",
               "Clients may be unable to write. Check each node on the cluster page: it"
-+ " may be starting, out of connections, or rejecting the monitoring user."
-+ " If no standby responds either, the failure cannot be confirmed and no"
-+ " automatic failover starts. Restore the primary or a standby.",
+                  + " may be starting, out of connections, or rejecting the monitoring user."
+                  + " If no standby responds either, the failure cannot be confirmed and no"
+                  + " automatic failover starts. Restore the primary or a standby.",
               diagnosed(UNUSABLE::contains)),
           new AlertKind(
               "two-primaries",
@@ -241,8 +225,8 @@ public final class AlertTable {
               "two nodes of a cluster accept writes (split brain)",
               "only one node accepts writes",
               "Data can diverge. Block client access to one node and select the correct"
-+ " primary on the cluster page. Recover rows written to the other node"
-+ " manually.",
+                  + " primary on the cluster page. Recover rows written to the other node"
+                  + " manually.",
               diagnosed(Diagnosis.Kind.TWO_PRIMARIES::equals)),
           new AlertKind(
               WRITES_STALLED,
@@ -251,8 +235,8 @@ public final class AlertTable {
               "a primary responds but commits do not complete",
               "commits complete again",
               "Clients cannot commit. If commits are waiting for a synchronous standby,"
-+ " restore it or remove it from synchronous_standby_names. Otherwise check"
-+ " the primary's disk.",
+                  + " restore it or remove it from synchronous_standby_names. Otherwise check"
+                  + " the primary's disk.",
               diagnosed(STALLS::contains)),
           new AlertKind(
               NO_STANDBY,
@@ -261,28 +245,28 @@ public final class AlertTable {
               "a primary has no streaming standby",
               "a standby is streaming",
               "If the primary fails now, no up-to-date standby can replace it. Restore"
-+ " a standby.",
+                  + " a standby.",
               clusters(AlertTable::alone)),
           new AlertKind(
               STANDBY_AWAY,
               WARNING,
               FIVE_MINUTES,
               "a standby outside evacuated regions is unavailable or not streaming,"
-+ " while another is streaming",
+                  + " while another is streaming",
               "all standbys are streaming",
               "Redundancy is reduced. Check the standby's state on the cluster page and"
-+ " its PostgreSQL log.",
+                  + " its PostgreSQL log.",
               AlertTable::standbysAway),
           new AlertKind(
               LAG,
               WARNING,
               ONE_MINUTE,
               "a standby outside evacuated regions has a replay lag of more than 5 min"
-+ " or 50 MB",
+                  + " or 50 MB",
               "the standby catches up",
               "The standby serves stale data and takes longer to promote. Check for"
-+ " long queries on the standby, a slow disk or insufficient network"
-+ " bandwidth. Silence this alert for intentionally delayed standbys.",
+                  + " long queries on the standby, a slow disk or insufficient network"
+                  + " bandwidth. Silence this alert for intentionally delayed standbys.",
               AlertTable::lagging),
           new AlertKind(
               SLOW,
@@ -291,7 +275,7 @@ public final class AlertTable {
               "a primary takes more than 1 s to respond to a probe",
               "the primary responds within 1 s",
               "Client queries may be slow too. Check the load on the primary's host and"
-+ " the network path to it.",
+                  + " the network path to it.",
               clusters(AlertTable::slow)),
           new AlertKind(
               SLOW_COMMITS,
@@ -300,30 +284,30 @@ public final class AlertTable {
               "every write probe on a primary takes more than 500 ms to commit",
               "commits take at most 500 ms",
               "Client writes are slow. Check the primary's disk. With synchronous"
-+ " replication, also check write_lag and flush_lag in pg_stat_replication"
-+ " for a slow network or standby disk.",
+                  + " replication, also check write_lag and flush_lag in pg_stat_replication"
+                  + " for a slow network or standby disk.",
               clusters(AlertTable::slowCommits)),
           new AlertKind(
               SLOWER_THAN_USUAL,
               WARNING,
               FIVE_MINUTES,
               "a primary's probe or commit latency is more than three times, and 20 ms"
-+ " above, its level at the same hour on recent days",
+                  + " above, its level at the same hour on recent days",
               "latency returns to normal",
               "Clients may see higher latency. Compare with previous days on the"
-+ " cluster page. Common causes are a new release, a rescheduled job, other"
-+ " load on the host or a network change.",
+                  + " cluster page. Common causes are a new release, a rescheduled job, other"
+                  + " load on the host or a network change.",
               clusters(AlertTable::slowerThanUsual)),
           new AlertKind(
               REGION_LOST,
               CRITICAL,
               Duration.ofSeconds(2),
               "no node in a region responds while another region does; the region is"
-+ " not evacuated and has at least two nodes that are not in maintenance",
+                  + " not evacuated and has at least two nodes that are not in maintenance",
               "a node in the region responds",
               "Check on the overview that each affected cluster has a primary. This"
-+ " notification covers all of them. Alerts that are still critical after"
-+ " five minutes are sent separately.",
+                  + " notification covers all of them. Alerts that are still critical after"
+                  + " five minutes are sent separately.",
               AlertTable::lostRegions),
           new AlertKind(
               "storm-brake",
@@ -332,13 +316,17 @@ public final class AlertTable {
               "so many clusters fail at once that the mass-failover circuit breaker trips",
               "the circuit breaker is reset",
               "Failed primaries are not being replaced. First check the network of the"
-+ " Failover Dashboard instances. If the failures are real, reset the"
-+ " circuit breaker on the overview.",
+                  + " Failover Dashboard instances. If the failures are real, reset the"
+                  + " circuit breaker on the overview.",
               seen ->
                   Stream.ofNullable(seen.storm())
                       .map(storm ->
-                          Hit.of("fleet", null, "The mass-failover circuit breaker has suspended automatic"
-+ " failover: " + storm.sentence()))),
+                          Hit.of(
+                              "fleet",
+                              null,
+                              "The mass-failover circuit breaker has suspended automatic"
+                                  + " failover: "
+                                  + storm.sentence()))),
           new AlertKind(
               NOT_READY,
               WARNING,
@@ -346,7 +334,7 @@ public final class AlertTable {
               "a cluster is not ready for failover, and automatic failover is not paused",
               "the cluster is ready",
               "A failed primary would not be replaced automatically. The Readiness page"
-+ " lists the problems and how to fix them.",
+                  + " lists the problems and how to fix them.",
               AlertTable::notReady),
           new AlertKind(
               CERTIFICATE_ENDS,
@@ -355,7 +343,7 @@ public final class AlertTable {
               "a node's TLS certificate expires within 30 days",
               "the certificate is replaced",
               "Clients that verify the certificate cannot connect after it expires."
-+ " Install a new certificate and reload PostgreSQL.",
+                  + " Install a new certificate and reload PostgreSQL.",
               clusters(watched ->
                   Stream.ofNullable(watched.readiness())
                       .flatMap(it -> it.findings().stream())
@@ -369,7 +357,7 @@ public final class AlertTable {
               "automatic failover has been paused for more than 15 minutes",
               "automatic failover is resumed",
               "A failed primary would not be replaced automatically. Resume automatic"
-+ " failover on the cluster page when the maintenance is complete.",
+                  + " failover on the cluster page when the maintenance is complete.",
               clusters(watched ->
                   Optional.of(watched)
                       .filter(it -> it.view().paused())
@@ -381,7 +369,7 @@ public final class AlertTable {
               "a Failover Dashboard instance has sent no heartbeat for 30 s",
               "the instance returns, or ten minutes have passed",
               "Fewer instances are available to confirm a failure. Check the instance's"
-+ " host and its Failover Dashboard service.",
+                  + " host and its Failover Dashboard service.",
               seen ->
                   seen.observers().stream()
                       .filter(observer -> observer.age().compareTo(MISSED) > 0)
@@ -389,7 +377,8 @@ public final class AlertTable {
                           Hit.of(
                               "observer " + observer.name(),
                               null,
-                              "Failover Dashboard instance %s is unresponsive".formatted(observer.name())))),
+                              "Failover Dashboard instance %s is unresponsive"
+                                  .formatted(observer.name())))),
           new AlertKind(
               "redis-away",
               WARNING,
@@ -397,7 +386,7 @@ public final class AlertTable {
               "Redis is unavailable",
               "Redis is available",
               "Monitoring and failover continue, but instances no longer share live"
-+ " status. Check the Redis server and the network path to it.",
+                  + " status. Check the Redis server and the network path to it.",
               seen ->
                   seen.sharing()
                       ? Stream.empty()
@@ -409,9 +398,9 @@ public final class AlertTable {
               "the control database is unavailable",
               "the control database is available",
               "Failover requires the control database. Restore it first. This alert"
-+ " goes to all channels, regardless of routes and silences. Other"
-+ " instances send it after three minutes if they have also lost contact"
-+ " with the leader instance.",
+                  + " goes to all channels, regardless of routes and silences. Other"
+                  + " instances send it after three minutes if they have also lost contact"
+                  + " with the leader instance.",
               // This alert cannot be stored, so a separate notifier sends it from memory.
               _ -> Stream.empty()),
           new AlertKind(
@@ -421,11 +410,13 @@ public final class AlertTable {
               "events cannot be written to the control database",
               "events are written again",
               "Events are buffered in the local journal. Check the control database's"
-+ " disk space and log.",
+                  + " disk space and log.",
               seen ->
                   seen.storing()
                       ? Stream.empty()
-                      : Stream.of(Hit.of("fleet", null, "History cannot be written to the control database"))),
+                      : Stream.of(
+                          Hit.of(
+                              "fleet", null, "History cannot be written to the control database"))),
           new AlertKind(
               "not-told",
               WARNING,
@@ -433,7 +424,7 @@ public final class AlertTable {
               "delivery to a channel fails twice in a row; the other channels are notified",
               "a retry or a test succeeds, or no notification is pending",
               "Notifications to this channel are delayed and retried automatically."
-+ " Check the error on the Alerts page, fix the channel and send a test.",
+                  + " Check the error on the Alerts page, fix the channel and send a test.",
               seen ->
                   seen.channels().stream()
                       .filter(channel -> channel.failures() > 1)
@@ -444,9 +435,7 @@ public final class AlertTable {
                               "Delivery to channel %s is failing. %s"
                                   .formatted(channel.name(), channel.trouble())))));
 
-  /**
- * Whether an alert belongs to an incident, so that both are acknowledged together.
- */
+  /** Whether an alert belongs to an incident, so that both are acknowledged together. */
   public static boolean comesOf(Incident incident, Alert alert) {
     return isOfIncident(alert.kind())
         && incident.cluster().equals(alert.cluster())
@@ -457,16 +446,15 @@ public final class AlertTable {
     return OF_INCIDENT.contains(kind);
   }
 
-  /**
- * Returns the recommended action, or empty if this version does not know the kind.
- */
+  /** Returns the recommended action, or empty if this version does not know the kind. */
   public static Optional<String> remedy(String kind) {
     return ROWS.stream().filter(row -> row.id().equals(kind)).map(AlertKind::remedy).findFirst();
   }
 
   /**
- * Whether there is enough data to resolve the alert. A node may not have been probed yet, and an unresponsive node has not necessarily recovered.
- */
+   * Whether there is enough data to resolve the alert. A node may not have been probed yet, and an
+   * unresponsive node has not necessarily recovered.
+   */
   static boolean isKnown(Alert alert, AlertFacts seen) {
     return alert.kind().equals(REGION_LOST)
         ? isHeardOf(alert.region(), seen)
@@ -499,9 +487,7 @@ public final class AlertTable {
     };
   }
 
-  /**
- * Prevents an instance that has lost contact with all regions from resolving the alert.
- */
+  /** Prevents an instance that has lost contact with all regions from resolving the alert. */
   private static boolean isHeardOf(@Nullable String region, AlertFacts seen) {
     List<NodeView> there =
         seen.clusters().stream()
@@ -528,17 +514,13 @@ public final class AlertTable {
     return incidents(any -> true, wanted, told);
   }
 
-  /**
- * Whether an external manager handles failover, which takes it some time.
- */
+  /** Whether an external manager handles failover, which takes it some time. */
   private static boolean onlyWatched(WatchedCluster watched) {
     Readiness readiness = watched.readiness();
     return readiness != null && readiness.watchedOnly();
   }
 
-  /**
- * Matches failovers only, because switchovers and drills are intentional.
- */
+  /** Matches failovers only, because switchovers and drills are intentional. */
   private static Function<AlertFacts, Stream<Hit>> incidents(
       Predicate<WatchedCluster> of, Predicate<Incident> wanted, Function<Incident, String> told) {
     return clusters(watched ->
@@ -553,9 +535,7 @@ public final class AlertTable {
                     .since(lostAt(incident).orElse(null))));
   }
 
-  /**
- * These alerts have no region, so that a region failure does not suppress them.
- */
+  /** These alerts have no region, so that a region failure does not suppress them. */
   private static Stream<Hit> unapproved(AlertFacts seen) {
     return each(
         seen,
@@ -585,9 +565,7 @@ public final class AlertTable {
                     .formatted(MOMENT.format(one.beginsAt()), one.outcome())));
   }
 
-  /**
- * Returns at most one match per cluster.
- */
+  /** Returns at most one match per cluster. */
   private static <T> Stream<Hit> each(
       AlertFacts seen,
       List<T> all,
@@ -611,9 +589,7 @@ public final class AlertTable {
     return incident.state() == Incident.State.RUNNING || incident.state() == Incident.State.BLOCKED;
   }
 
-  /**
- * Returns when the primary failure was confirmed, or empty if it has not been.
- */
+  /** Returns when the primary failure was confirmed, or empty if it has not been. */
   public static Optional<Instant> lostAt(Incident incident) {
     return incident.reached(IncidentPhase.CONFIRMED);
   }
@@ -628,9 +604,7 @@ public final class AlertTable {
             lost(incident));
   }
 
-  /**
- * The loss is a lower bound, based on the last successful probe of the former primary.
- */
+  /** The loss is a lower bound, based on the last successful probe of the former primary. */
   private static String lost(Incident incident) {
     Long lost = incident.rpoBytes();
     if (lost != null && lost > 0) {
@@ -651,7 +625,8 @@ public final class AlertTable {
     return left
         ? Optional.of(
             watched.at(
-                standbys.getFirst().name(), "No standby is streaming: " + names(standbys) + " unavailable"))
+                standbys.getFirst().name(),
+                "No standby is streaming: " + names(standbys) + " unavailable"))
         : Optional.empty();
   }
 
@@ -676,9 +651,7 @@ public final class AlertTable {
     return seen.clusters().stream().flatMap(watched -> notReady(watched, lost).stream());
   }
 
-  /**
- * Attributes the alert to a failed region if an unavailable standby is there.
- */
+  /** Attributes the alert to a failed region if an unavailable standby is there. */
   private static Optional<Hit> notReady(WatchedCluster watched, Set<String> lost) {
     return Optional.ofNullable(watched.readiness())
         .filter(it -> !it.ready() && !it.watchedOnly() && !watched.view().paused())
@@ -691,9 +664,7 @@ public final class AlertTable {
                 .orElseGet(() -> watched.hit(summary)));
   }
 
-  /**
- * Skips evacuated regions, where restarted standbys need time to catch up.
- */
+  /** Skips evacuated regions, where restarted standbys need time to catch up. */
   private static Stream<Hit> lagging(AlertFacts seen) {
     return seen.clusters().stream()
         .flatMap(watched ->
@@ -717,9 +688,7 @@ public final class AlertTable {
             watched.hit("The primary takes %s to respond".formatted(Amounts.time(roundTrip))));
   }
 
-  /**
- * Stalled commits count as slow until they get their own alert.
- */
+  /** Stalled commits count as slow until they get their own alert. */
   private static Optional<Hit> slowCommits(WatchedCluster watched) {
     Duration commit = watched.commit();
     return commit == null || commit.compareTo(LONGEST_COMMIT) <= 0 || isStalled(watched)
@@ -737,9 +706,7 @@ public final class AlertTable {
             .isPresent();
   }
 
-  /**
- * Omits the current latency, which would change the summary every second.
- */
+  /** Omits the current latency, which would change the summary every second. */
   private static Optional<Hit> slowerThanUsual(WatchedCluster watched) {
     Usual usual = watched.usual();
     if (usual == null) {
@@ -783,9 +750,7 @@ public final class AlertTable {
         .collect(Collectors.joining(", "));
   }
 
-  /**
- * Reports nothing if no region responds, because this instance is then probably isolated.
- */
+  /** Reports nothing if no region responds, because this instance is then probably isolated. */
   private static Stream<Hit> lostRegions(AlertFacts seen) {
     Map<String, List<NodeView>> regions =
         regions(seen.clusters().stream().map(WatchedCluster::view));
@@ -796,9 +761,7 @@ public final class AlertTable {
         .map(region -> lost(region.getKey(), seen));
   }
 
-  /**
- * Returns the regions in which most nodes are unresponsive; the rest may fail shortly.
- */
+  /** Returns the regions in which most nodes are unresponsive; the rest may fail shortly. */
   public static Set<String> doubtful(List<ClusterView> clusters) {
     return regions(clusters.stream()).entrySet().stream()
         .filter(region -> unattended(region).count() > 1)
@@ -814,9 +777,7 @@ public final class AlertTable {
         .collect(Collectors.groupingBy(NodeView::region, TreeMap::new, Collectors.toList()));
   }
 
-  /**
- * Returns the region's nodes that are not in maintenance.
- */
+  /** Returns the region's nodes that are not in maintenance. */
   private static Stream<NodeView> unattended(Map.Entry<String, List<NodeView>> region) {
     return region.getValue().stream().filter(node -> node.state() != NodeState.MAINTENANCE);
   }
@@ -844,9 +805,7 @@ public final class AlertTable {
     return some(nodes.stream().map(NodeView::name).toList());
   }
 
-  /**
- * Joins names, truncated to fit a phone notification.
- */
+  /** Joins names, truncated to fit a phone notification. */
   static String some(List<String> names) {
     String first = names.stream().limit(NAMED).collect(Collectors.joining(", "));
     return names.size() > NAMED ? first + " and " + (names.size() - NAMED) + " more" : first;

@@ -5,7 +5,9 @@ import java.util.Set;
 import org.failoverdashboard.alerting.api.ChannelType;
 
 /**
- * A channel's address and credentials, which are stored encrypted and never logged. The fields correspond to those of {@link org.failoverdashboard.alerting.api.ChannelForm}; omitted ones are empty.
+ * A channel's address and credentials, which are stored encrypted and never logged. The fields
+ * correspond to those of {@link org.failoverdashboard.alerting.api.ChannelForm}; omitted ones are
+ * empty.
  */
 public record ChannelTarget(
     ChannelType type, String address, String secret, String user, String sender, List<String> to) {
@@ -13,9 +15,7 @@ public record ChannelTarget(
     to = List.copyOf(to);
   }
 
-  /**
- * Whether every recipient of this target is also a recipient of the other.
- */
+  /** Whether every recipient of this target is also a recipient of the other. */
   public boolean isHeardBySame(ChannelTarget other) {
     return other.hearers().containsAll(hearers());
   }

@@ -9,13 +9,12 @@ import org.failoverdashboard.alerting.api.Severity;
 
 /**
  * One notification to a channel, covering alerts that opened together.
+ *
  * @param id stays the same from opening to resolution, so that receivers can correlate them
  * @param alerts most urgent first
  */
 public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
-  /**
- * The reason for sending a notification.
- */
+  /** The reason for sending a notification. */
   public enum Occasion {
     BEGUN,
     STILL_OPEN,
@@ -45,9 +44,7 @@ public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
     return occasion == Occasion.OVER;
   }
 
-  /**
- * Returns the affected cluster, or empty if there are several or none.
- */
+  /** Returns the affected cluster, or empty if there are several or none. */
   public Optional<String> cluster() {
     List<String> clusters =
         alerts.stream().map(alert -> String.valueOf(alert.cluster())).distinct().toList();
@@ -56,9 +53,7 @@ public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
         : Optional.empty();
   }
 
-  /**
- * Returns a one-line summary of the most urgent alert.
- */
+  /** Returns a one-line summary of the most urgent alert. */
   public String headline() {
     String begins =
         switch (occasion) {
@@ -72,9 +67,7 @@ public record Notice(UUID id, Occasion occasion, List<Alert> alerts) {
     return begins + sentence(first) + (more > 0 ? " (and " + more + " more)" : "");
   }
 
-  /**
- * Returns one line per alert.
- */
+  /** Returns one line per alert. */
   public List<String> lines() {
     return alerts.stream().map(Notice::sentence).toList();
   }

@@ -14,26 +14,21 @@ import org.failoverdashboard.alerting.api.Severity;
 
 /**
  * Formats a notification for each channel type. User text is never interpreted as markup.
+ *
  * @param root the public URL of the dashboard; empty if not configured
  */
 public record NoticeBodies(String root) {
   private static final String NAME = "Failover Dashboard";
 
-  /**
- * The maximum number of alerts listed in a message.
- */
+  /** The maximum number of alerts listed in a message. */
   private static final int MOST_LINES = 20;
 
   private static final int PAGERDUTY_SUMMARY = 1_024;
 
-  /**
- * Alertmanager's end time for an alert that is still firing.
- */
+  /** Alertmanager's end time for an alert that is still firing. */
   private static final String NEVER = "0001-01-01T00:00:00Z";
 
-  /**
- * An alert expires after four missed resend intervals, as in Prometheus.
- */
+  /** An alert expires after four missed resend intervals, as in Prometheus. */
   private static final Duration KEPT = Duration.ofMinutes(4);
 
   private static final String RED = "#c62828";
@@ -41,9 +36,9 @@ public record NoticeBodies(String root) {
   private static final String GREEN = "#2e7d32";
 
   /**
- * @param channel the channel name
- * @return the JSON body; not available for email
- */
+   * @param channel the channel name
+   * @return the JSON body; not available for email
+   */
   public Object of(Notice notice, ChannelTarget target, String channel, Instant now) {
     return switch (target.type()) {
       case ALERTMANAGER -> notice.alerts().stream().map(alert -> posted(alert, now)).toList();
@@ -55,9 +50,7 @@ public record NoticeBodies(String root) {
     };
   }
 
-  /**
- * Returns the URL of the cluster page, or of the alerts page.
- */
+  /** Returns the URL of the cluster page, or of the alerts page. */
   public String link(Notice notice) {
     return root.isEmpty()
         ? ""
@@ -68,9 +61,7 @@ public record NoticeBodies(String root) {
     return "/clusters/" + cluster;
   }
 
-  /**
- * Returns the alert summaries followed by the recommended actions.
- */
+  /** Returns the alert summaries followed by the recommended actions. */
   public List<String> text(Notice notice) {
     List<String> lines = new ArrayList<>(notice.lines().stream().limit(MOST_LINES).toList());
     if (notice.alerts().size() > MOST_LINES) {
@@ -87,9 +78,7 @@ public record NoticeBodies(String root) {
     return lines;
   }
 
-  /**
- * Formats an alert for Alertmanager, which deduplicates by labels across instances.
- */
+  /** Formats an alert for Alertmanager, which deduplicates by labels across instances. */
   private Map<String, Object> posted(Alert alert, Instant now) {
     Map<String, Object> posted = new LinkedHashMap<>();
     posted.put("labels", labels(alert));
@@ -168,9 +157,7 @@ public record NoticeBodies(String root) {
         : root + (alert.cluster() == null ? "/alerts" : clusterPath(alert.cluster()));
   }
 
-  /**
- * Returns the PagerDuty Events API v2 action.
- */
+  /** Returns the PagerDuty Events API v2 action. */
   private static String action(Notice notice) {
     return switch (notice.occasion()) {
       case BEGUN, STILL_OPEN -> "trigger";
@@ -202,9 +189,7 @@ public record NoticeBodies(String root) {
     return text.length() <= most ? text : text.substring(0, most - 1) + "…";
   }
 
-  /**
- * Escapes angle brackets, which Slack uses for links and mentions.
- */
+  /** Escapes angle brackets, which Slack uses for links and mentions. */
   private Map<String, Object> slack(Notice notice) {
     String link = link(notice);
     Map<String, Object> attachment = new LinkedHashMap<>();
@@ -221,9 +206,7 @@ public record NoticeBodies(String root) {
         "text", escaped(notice.headline()), "mrkdwn", false, "attachments", List.of(attachment));
   }
 
-  /**
- * Escapes text for Slack and HTML. Slack supports only these three entities.
- */
+  /** Escapes text for Slack and HTML. Slack supports only these three entities. */
   public static String escaped(String text) {
     return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
   }
@@ -232,9 +215,7 @@ public record NoticeBodies(String root) {
     return notice.isOver() ? GREEN : notice.severity() == Severity.CRITICAL ? RED : AMBER;
   }
 
-  /**
- * Uses text runs because, unlike text blocks, they do not interpret Markdown.
- */
+  /** Uses text runs because, unlike text blocks, they do not interpret Markdown. */
   private Map<String, Object> teams(Notice notice) {
     Map<String, Object> card = new LinkedHashMap<>();
     card.put("$schema", "http://adaptivecards.io/schemas/adaptive-card.json");

@@ -26,7 +26,10 @@ import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * Determines which notifications are due for each channel. The result depends on stored delivery records, so a new leader instance continues where the last one stopped, and a retry sends the current state.
+ * Determines which notifications are due for each channel. The result depends on stored delivery
+ * records, so a new leader instance continues where the last one stopped, and a retry sends the
+ * current state.
+ *
  * @param alerts open alerts, and resolved alerts that may still need a notification
  * @param silences includes expired silences and those for maintenance; see {@link #silences}
  * @param doubtful regions that may be failing; their alerts wait to be grouped
@@ -38,34 +41,22 @@ public record Notices(
     Set<String> doubtful,
     Instant now) {
 
-  /**
- * The window for grouping alerts into one notification.
- */
+  /** The window for grouping alerts into one notification. */
   static final Duration GATHERED = Duration.ofSeconds(5);
 
-  /**
- * How long a region failure, or the recovery from it, suppresses other alerts there.
- */
+  /** How long a region failure, or the recovery from it, suppresses other alerts there. */
   static final Duration EXPLAINED = Duration.ofMinutes(5);
 
-  /**
- * How long node maintenance silences the cluster's warnings.
- */
+  /** How long node maintenance silences the cluster's warnings. */
   private static final Duration WORK = Duration.ofDays(1);
 
-  /**
- * How long an alert that resolved before delivery is still sent.
- */
+  /** How long an alert that resolved before delivery is still sent. */
   public static final Duration LATE = Duration.ofDays(1);
 
-  /**
- * Alertmanager resolves alerts that are not resent.
- */
+  /** Alertmanager resolves alerts that are not resent. */
   private static final Duration AGAIN = Duration.ofMinutes(1);
 
-  /**
- * Returns the user-created silences plus one for the warnings of each node in maintenance.
- */
+  /** Returns the user-created silences plus one for the warnings of each node in maintenance. */
   public static List<Silence> silences(List<Silence> ordered, List<Cluster> clusters) {
     return Stream.concat(
             ordered.stream(),
@@ -77,16 +68,15 @@ public record Notices(
         .toList();
   }
 
-  /**
- * Whether a user created the silence. Maintenance silences have name-based UUIDs.
- */
+  /** Whether a user created the silence. Maintenance silences have name-based UUIDs. */
   public static boolean isOrdered(Silence silence) {
     return silence.id().version() != 3;
   }
 
   /**
- * The silence expires, so that forgotten maintenance does not hide warnings forever. Maintenance that is declared in an inventory document has no expiry.
- */
+   * The silence expires, so that forgotten maintenance does not hide warnings forever. Maintenance
+   * that is declared in an inventory document has no expiry.
+   */
   private static Silence maintenance(String cluster, Node node) {
     HandsOff said = node.maintainedBy();
     Instant since = said == null ? Instant.EPOCH : said.since();
@@ -101,16 +91,15 @@ public record Notices(
         said == null ? "" : said.reason());
   }
 
-  /**
- * Returns the due notifications for a channel that has rejected none.
- */
+  /** Returns the due notifications for a channel that has rejected none. */
   public List<Notice> due(Channel channel) {
     return due(channel, Map.of());
   }
 
   /**
- * @param refused maps rejected alerts to their notification ids; they are sent separately so that they do not block other alerts
- */
+   * @param refused maps rejected alerts to their notification ids; they are sent separately so that
+   *     they do not block other alerts
+   */
   public List<Notice> due(Channel channel, Map<UUID, UUID> refused) {
     List<Alert> news = alerts.stream().filter(alert -> isNews(alert, channel)).toList();
     Map<UUID, List<Alert>> told = told(channel);
@@ -135,8 +124,9 @@ public record Notices(
   }
 
   /**
- * Splits a rejected notification into one per alert, because a single alert may be the cause. A group that was delivered before stays intact, because the receiver tracks it by id.
- */
+   * Splits a rejected notification into one per alert, because a single alert may be the cause. A
+   * group that was delivered before stays intact, because the receiver tracks it by id.
+   */
   public static List<Notice> apart(Channel channel, Notice refused) {
     boolean heard =
         channel.type() != ChannelType.ALERTMANAGER
@@ -155,8 +145,9 @@ public record Notices(
   }
 
   /**
- * Derives an id that is stable across retries. Otherwise a lost response would leave the receiver with a duplicate that never resolves.
- */
+   * Derives an id that is stable across retries. Otherwise a lost response would leave the receiver
+   * with a duplicate that never resolves.
+   */
   private static UUID id(Channel channel, List<Alert> begun) {
     Alert oldest =
         Collections.min(
@@ -177,9 +168,7 @@ public record Notices(
     return due;
   }
 
-  /**
- * Adds alerts that are due shortly, so that escalated or suppressed groups stay together.
- */
+  /** Adds alerts that are due shortly, so that escalated or suppressed groups stay together. */
   private List<Alert> withNext(Channel channel, List<Alert> news, Predicate<Alert> together) {
     Notices soon = new Notices(alerts, routeTable, silences, doubtful, now.plus(GATHERED));
     return alerts.stream()
@@ -211,9 +200,7 @@ public record Notices(
     return alert.toldTo(channel.name()).orElseThrow();
   }
 
-  /**
- * Whether the grouping window after the last delivery has passed.
- */
+  /** Whether the grouping window after the last delivery has passed. */
   private boolean isQuiet(Channel channel) {
     Instant last = channel.toldAt();
     return last == null || !last.plus(GATHERED).isAfter(now);
@@ -225,9 +212,7 @@ public record Notices(
         && (alert.region() == null || !doubtful.contains(alert.region()));
   }
 
-  /**
- * Sends Alertmanager the full set of alerts, on every change and periodically.
- */
+  /** Sends Alertmanager the full set of alerts, on every change and periodically. */
   private List<Notice> mirrored(Channel channel, List<Alert> all) {
     boolean due =
         all.stream()
@@ -242,9 +227,7 @@ public record Notices(
         : new ArrayList<>();
   }
 
-  /**
- * Returns the delivered alerts whose resolution has not been sent, by notification id.
- */
+  /** Returns the delivered alerts whose resolution has not been sent, by notification id. */
   private Map<UUID, List<Alert>> told(Channel channel) {
     Map<UUID, List<Alert>> told = new LinkedHashMap<>();
     for (Alert alert : alerts) {
@@ -266,9 +249,7 @@ public record Notices(
         && !alert.subject().equals("channel " + channel.name());
   }
 
-  /**
- * Whether the alert became due for delivery but resolved before it was delivered.
- */
+  /** Whether the alert became due for delivery but resolved before it was delivered. */
   private boolean wasMissed(Alert alert, Channel channel) {
     Instant end = end(alert);
     return alert.openedAt().isAfter(channel.createdAt())
@@ -286,8 +267,9 @@ public record Notices(
   }
 
   /**
- * Whether a region failure that this channel is notified of suppresses the alert. Alerts that stay critical are sent after a delay.
- */
+   * Whether a region failure that this channel is notified of suppresses the alert. Alerts that
+   * stay critical are sent after a delay.
+   */
   private boolean isExplained(Alert alert, Channel channel) {
     return alert.region() != null
         && !alert.kind().equals(AlertTable.REGION_LOST)

@@ -5,15 +5,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules alert evaluation: once per second, and more often just after a primary failure. The extra evaluations use at most a fifth of the time.
+ * Schedules alert evaluation: once per second, and more often just after a primary failure. The
+ * extra evaluations use at most a fifth of the time.
  */
 public final class Pace {
   private static final long USUAL = Duration.ofSeconds(1).toNanos();
   private static final int REST = 4;
 
   /**
- * Most failovers finish within this time. Extra evaluations would slow them down by competing for the control database.
- */
+   * Most failovers finish within this time. Extra evaluations would slow them down by competing for
+   * the control database.
+   */
   private static final Duration UNDISTURBED = Duration.ofMillis(400);
 
   private static final Duration YOUNG = Duration.ofSeconds(10);
@@ -22,9 +24,10 @@ public final class Pace {
   private long endedAt;
 
   /**
- * Whether alerts should be evaluated at the faster rate.
- * @param lostAt the latest confirmed primary failure, or null
- */
+   * Whether alerts should be evaluated at the faster rate.
+   *
+   * @param lostAt the latest confirmed primary failure, or null
+   */
   public static boolean isPressing(@Nullable Instant lostAt, Instant now) {
     return lostAt != null
         && !lostAt.plus(UNDISTURBED).isAfter(now)
@@ -32,9 +35,9 @@ public final class Pace {
   }
 
   /**
- * @param pressing the result of {@link #isPressing}
- * @param nowNanos monotonic time
- */
+   * @param pressing the result of {@link #isPressing}
+   * @param nowNanos monotonic time
+   */
   public boolean isDue(boolean pressing, long nowNanos) {
     return begunAt == null
         || nowNanos - begunAt >= USUAL

@@ -11,9 +11,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Route;
 
-/**
- * Selects the channels for an alert. If no route matches, all channels are notified.
- */
+/** Selects the channels for an alert. If no route matches, all channels are notified. */
 public record RouteTable(List<Route> routes) {
   private static final Duration REMINDED = Duration.ofHours(4);
 
@@ -22,8 +20,8 @@ public record RouteTable(List<Route> routes) {
   }
 
   /**
- * @param channels all existing channel names; routes that name only deleted channels are ignored
- */
+   * @param channels all existing channel names; routes that name only deleted channels are ignored
+   */
   public static RouteTable among(Set<String> channels, List<Route> routes) {
     return new RouteTable(
         routes.stream()
@@ -41,8 +39,9 @@ public record RouteTable(List<Route> routes) {
   }
 
   /**
- * Returns the escalation delay for a channel: zero if it is notified immediately, empty if it is never notified.
- */
+   * Returns the escalation delay for a channel: zero if it is notified immediately, empty if it is
+   * never notified.
+   */
   public Optional<Duration> patience(Alert alert, String channel) {
     List<Route> fitting = fitting(alert);
     if (fitting.isEmpty() || fitting.stream().anyMatch(it -> it.channels().contains(channel))) {
@@ -55,9 +54,7 @@ public record RouteTable(List<Route> routes) {
         .map(Duration::ofMinutes);
   }
 
-  /**
- * Returns the reminder interval for an unacknowledged alert.
- */
+  /** Returns the reminder interval for an unacknowledged alert. */
   Duration reminder(Alert alert, String channel) {
     return fitting(alert).stream()
         .filter(route -> route.channels().contains(channel) || route.escalateTo().contains(channel))

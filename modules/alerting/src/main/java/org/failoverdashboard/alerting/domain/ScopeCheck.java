@@ -13,9 +13,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates routes and silences. An unknown kind or channel would otherwise never match.
- */
+/** Validates routes and silences. An unknown kind or channel would otherwise never match. */
 public final class ScopeCheck {
   private static final int LONGEST = 7 * 24 * 60;
 
@@ -27,12 +25,13 @@ public final class ScopeCheck {
   private ScopeCheck() {}
 
   /**
- * @param channels all existing channel names
- * @throws InvalidInputException with all violations
- */
+   * @param channels all existing channel names
+   * @throws InvalidInputException with all violations
+   */
   public static List<Route> routes(@Nullable List<@Nullable Route> routes, Set<String> channels) {
     if (routes == null) {
-      throw new InvalidInputException("", "The request has no body. Send a list of routes, which may be empty.");
+      throw new InvalidInputException(
+          "", "The request has no body. Send a list of routes, which may be empty.");
     }
     List<Violation> wrong = new ArrayList<>();
     List<Route> read = new ArrayList<>();
@@ -46,8 +45,8 @@ public final class ScopeCheck {
       wrong.addAll(scope(at + ".matching.", route.matching()));
       route.channels().stream()
           .filter(channel -> !channels.contains(channel))
-          .map(
-              channel -> new Violation(at + ".channels", channel + " is not a channel; create it first"))
+          .map(channel ->
+              new Violation(at + ".channels", channel + " is not a channel; create it first"))
           .forEach(wrong::add);
       wrong.addAll(escalation(at, route, channels));
       Integer repeat = route.repeatMinutes();
@@ -60,9 +59,7 @@ public final class ScopeCheck {
     return read;
   }
 
-  /**
- * Returns the channel names used in routes, which may include deleted channels.
- */
+  /** Returns the channel names used in routes, which may include deleted channels. */
   public static Set<String> named(List<Route> routes) {
     return routes.stream()
         .flatMap(route -> Stream.concat(route.channels().stream(), route.escalateTo().stream()))
@@ -76,10 +73,7 @@ public final class ScopeCheck {
       wrong.add(new Violation(at + ".escalate_minutes", "must be 1 to " + LONGEST));
     }
     if ((minutes == null) != route.escalateTo().isEmpty()) {
-      wrong.add(
-          new Violation(
-              at + ".escalate_to",
-              "must be set together with escalate_minutes"));
+      wrong.add(new Violation(at + ".escalate_to", "must be set together with escalate_minutes"));
     }
     route.escalateTo().stream()
         .filter(channel -> !channels.contains(channel))
@@ -89,9 +83,7 @@ public final class ScopeCheck {
     return wrong;
   }
 
-  /**
- * Returns the alert rule with a user-supplied id.
- */
+  /** Returns the alert rule with a user-supplied id. */
   public static AlertKind kind(@Nullable String id) {
     return AlertTable.ROWS.stream()
         .filter(row -> row.id().equals(id))
@@ -102,8 +94,8 @@ public final class ScopeCheck {
   }
 
   /**
- * @throws InvalidInputException with all violations
- */
+   * @throws InvalidInputException with all violations
+   */
   public static Scope silenced(@Nullable Scope scope) {
     InvalidInputException.throwIfAny(scope("matching.", scope));
     return scope == null ? Scope.ALL : scope;
@@ -129,19 +121,17 @@ public final class ScopeCheck {
             scope.subjects().stream().allMatch(subject -> SUBJECT.matcher(subject).matches())
                 ? Stream.<Violation>empty()
                 : Stream.of(
-                    new Violation(at + "subjects", "must be alert subjects, such as \"region eu-west-1\"")))
+                    new Violation(
+                        at + "subjects", "must be alert subjects, such as \"region eu-west-1\"")))
         .flatMap(found -> found)
         .toList();
   }
 
-  /**
- * Checks only the syntax, because the named object may be created later.
- */
+  /** Checks only the syntax, because the named object may be created later. */
   private static Stream<Violation> names(String field, List<String> given) {
     return given.stream().anyMatch(name -> !NAME.matcher(name).matches())
         ? Stream.of(
-            new Violation(
-                field, "must be names that contain only letters, digits and - _ : ."))
+            new Violation(field, "must be names that contain only letters, digits and - _ : ."))
         : Stream.empty();
   }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one cluster as input to the alert rules.
+ *
  * @param readiness null until the first readiness check
  * @param incidents open and recently ended incidents
  * @param usual the primary's baseline latency for this hour; null if unknown
@@ -30,9 +31,7 @@ public record WatchedCluster(
     List<Incident> incidents,
     @Nullable Usual usual,
     @Nullable Duration commit) {
-  /**
- * Creates the state without latency data.
- */
+  /** Creates the state without latency data. */
   public WatchedCluster(ClusterView view, @Nullable Readiness readiness, List<Incident> incidents) {
     this(view, readiness, incidents, null, null);
   }
@@ -49,9 +48,7 @@ public record WatchedCluster(
     return view.nodes().stream().filter(node -> node.id().equals(view.primary())).findFirst();
   }
 
-  /**
- * Returns the standbys that are not in maintenance.
- */
+  /** Returns the standbys that are not in maintenance. */
   Stream<NodeView> standbys() {
     return view.nodes().stream()
         .filter(node -> !node.id().equals(view.primary()) && node.state() != MAINTENANCE);
@@ -61,9 +58,7 @@ public record WatchedCluster(
     return node.state() == STREAMING || node.state() == LAGGING;
   }
 
-  /**
- * Creates a match in the primary's region.
- */
+  /** Creates a match in the primary's region. */
   Hit hit(String summary) {
     return hit(primary().map(NodeView::region).orElse(null), summary);
   }
@@ -72,9 +67,7 @@ public record WatchedCluster(
     return new Hit(view.name(), view.name(), region, view.tags(), summary);
   }
 
-  /**
- * Creates a match in the given node's region.
- */
+  /** Creates a match in the given node's region. */
   Hit at(@Nullable String node, String summary) {
     return hit(
         view.nodes().stream()

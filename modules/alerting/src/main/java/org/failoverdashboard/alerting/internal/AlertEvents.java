@@ -8,9 +8,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Creates the history events for alerts, channels, routes and silences.
- */
+/** Creates the history events for alerts, channels, routes and silences. */
 final class AlertEvents {
   private static final String SYSTEM = "system";
 
@@ -38,9 +36,7 @@ final class AlertEvents {
             alert.severity().name()));
   }
 
-  /**
- * Creates an event that is not about a single alert.
- */
+  /** Creates an event that is not about a single alert. */
   DomainEvent of(String type, Actor by, String reason, Map<String, Object> payload) {
     return event(SYSTEM, type, by, reason, payload);
   }

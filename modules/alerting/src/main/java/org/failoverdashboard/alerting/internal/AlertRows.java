@@ -13,9 +13,7 @@ import org.failoverdashboard.alerting.api.Alert;
 import org.failoverdashboard.alerting.api.Severity;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Reads and writes the {@code alert} table.
- */
+/** Reads and writes the {@code alert} table. */
 final class AlertRows {
   static final String OPEN = "where resolved_at is null order by opened_at desc, id desc";
   static final String OPEN_AT =
@@ -27,9 +25,7 @@ final class AlertRows {
   static final String ENDED =
       "where resolved_at is not null order by resolved_at desc, id desc limit ?";
 
-  /**
- * Selects alerts that may still need a notification.
- */
+  /** Selects alerts that may still need a notification. */
   static final String PENDING =
       """
       where resolved_at is null or resolved_at > ?
@@ -51,9 +47,7 @@ final class AlertRows {
         from alert
       """;
 
-  /**
- * On conflict, another instance has already opened the alert and recorded its event.
- */
+  /** On conflict, another instance has already opened the alert and recorded its event. */
   private static final String INSERT =
       """
       insert into alert (id, subject, kind, severity, summary, cluster, region, tags, opened_at)
@@ -93,9 +87,7 @@ final class AlertRows {
         row.getBoolean("over"));
   }
 
-  /**
- * Returns false if the alert is already open.
- */
+  /** Returns false if the alert is already open. */
   static boolean insert(Connection connection, Alert alert) throws SQLException {
     return Sql.update(
             connection,

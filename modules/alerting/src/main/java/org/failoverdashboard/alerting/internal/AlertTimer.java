@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Periodically evaluates alerts and starts the delivery of notifications.
- */
+/** Periodically evaluates alerts and starts the delivery of notifications. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -47,9 +45,7 @@ public class AlertTimer {
     timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("alerts", false));
   }
 
-  /**
- * A failed run is retried at the next interval.
- */
+  /** A failed run is retried at the next interval. */
   @Timeout
   void due() {
     long begun = time.nanoTime();

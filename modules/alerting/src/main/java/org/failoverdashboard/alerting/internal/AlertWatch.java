@@ -41,15 +41,14 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the system state and opens or resolves alerts. Only the leader instance does this, because instances can have different views.
+ * Collects the system state and opens or resolves alerts. Only the leader instance does this,
+ * because instances can have different views.
  */
 @ApplicationScoped
 public class AlertWatch {
   private static final Logger LOG = System.getLogger(AlertWatch.class.getName());
 
-  /**
- * A failover can start and finish between two evaluations.
- */
+  /** A failover can start and finish between two evaluations. */
   private static final Duration LATELY = Duration.ofSeconds(20);
 
   private static final int RECENT = 500;
@@ -72,9 +71,7 @@ public class AlertWatch {
   private Map<NodeId, Usual> usual = Map.of();
   private @Nullable Instant usualOf;
 
-  /**
- * The time of the latest confirmed primary failure.
- */
+  /** The time of the latest confirmed primary failure. */
   private volatile @Nullable Instant lostAt;
 
   private final AlertEvaluator lookout = new AlertEvaluator(AlertTable.ROWS);
@@ -117,9 +114,7 @@ public class AlertWatch {
     this.time = time;
   }
 
-  /**
- * Called on the thread that records events.
- */
+  /** Called on the thread that records events. */
   void changed(@Observes IncidentChanged changed) {
     Incident incident = changed.incident();
     Instant last = lostAt;
@@ -135,9 +130,10 @@ public class AlertWatch {
   }
 
   /**
- * @return whether this instance is the leader
- * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the control database is unavailable
- */
+   * @return whether this instance is the leader
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if the control database is
+   *     unavailable
+   */
   boolean look() {
     List<RunningObserver> all = observers.all();
     List<RunningObserver> leading =
@@ -148,9 +144,7 @@ public class AlertWatch {
     return !leading.isEmpty();
   }
 
-  /**
- * Loads the latency baselines once per hour, and keeps the previous ones on failure.
- */
+  /** Loads the latency baselines once per hour, and keeps the previous ones on failure. */
   private Map<NodeId, Usual> usual() {
     Instant hour = time.now().truncatedTo(ChronoUnit.HOURS);
     if (!hour.equals(usualOf)) {

@@ -27,9 +27,7 @@ import org.failoverdashboard.regions.api.network.Authorities;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Produces the CDI beans of the alerting module.
- */
+/** Produces the CDI beans of the alerting module. */
 @ApplicationScoped
 class AlertingBeans {
   @Resource(lookup = AlertTimer.THREADS)
@@ -61,9 +59,9 @@ class AlertingBeans {
   }
 
   /**
- * @param root the public URL of the dashboard; without it, notifications contain no links
- * @param authorities a PEM file with additional CA certificates
- */
+   * @param root the public URL of the dashboard; without it, notifications contain no links
+   * @param authorities a PEM file with additional CA certificates
+   */
   @Produces
   @Singleton
   NoticeSender post(

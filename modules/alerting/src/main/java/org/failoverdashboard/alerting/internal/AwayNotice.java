@@ -27,30 +27,24 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies all channels of a control database outage and of its end. This alert cannot be stored, so the last leader instance sends it from memory. Other instances send it if they lose contact with the leader, because a duplicate is better than no notification.
+ * Notifies all channels of a control database outage and of its end. This alert cannot be stored,
+ * so the last leader instance sends it from memory. Other instances send it if they lose contact
+ * with the leader, because a duplicate is better than no notification.
  */
 final class AwayNotice {
   private static final Logger LOG = System.getLogger(AwayNotice.class.getName());
   private static final Duration ONE_MINUTE = Duration.ofMinutes(1);
 
-  /**
- * How long the resolution is retried.
- */
+  /** How long the resolution is retried. */
   private static final Duration LATE = Duration.ofDays(1);
 
-  /**
- * How long other instances wait for the last leader to notify.
- */
+  /** How long other instances wait for the last leader to notify. */
   private static final Duration THREE_MINUTES = Duration.ofMinutes(3);
 
-  /**
- * Leadership can expire shortly before the outage is detected.
- */
+  /** Leadership can expire shortly before the outage is detected. */
   private static final Duration LATELY = Duration.ofSeconds(15);
 
-  /**
- * A channel that was notified of an outage but not yet of its end.
- */
+  /** A channel that was notified of an outage but not yet of its end. */
   private record Heard(String channel, Notice begun) {}
 
   private final Function<Boolean, Map<String, ChannelTarget>> channels;
@@ -62,17 +56,13 @@ final class AwayNotice {
   private final Ids ids;
   private final Time time;
 
-  /**
- * The channels as last read from the control database.
- */
+  /** The channels as last read from the control database. */
   private Map<String, ChannelTarget> known = Map.of();
 
   private @Nullable Long readAt;
   private @Nullable Long ledAt;
 
-  /**
- * The name of the last leader instance.
- */
+  /** The name of the last leader instance. */
   private @Nullable String leader;
 
   private @Nullable Long awaySince;
@@ -83,9 +73,9 @@ final class AwayNotice {
   private final Set<Heard> heard = ConcurrentHashMap.newKeySet();
 
   /**
- * @param channels loads the targets by channel name, given whether this instance is the leader
- * @param lasting supplies the last known open alerts
- */
+   * @param channels loads the targets by channel name, given whether this instance is the leader
+   * @param lasting supplies the last known open alerts
+   */
   AwayNotice(
       Function<Boolean, Map<String, ChannelTarget>> channels,
       Supplier<List<Alert>> lasting,
@@ -105,9 +95,7 @@ final class AwayNotice {
     this.time = time;
   }
 
-  /**
- * Records that the control database is available.
- */
+  /** Records that the control database is available. */
   void answered(boolean leading) {
     if (notice != null) {
       backAt = time.now();
@@ -129,9 +117,7 @@ final class AwayNotice {
     }
   }
 
-  /**
- * Retries the resolution until each channel accepts it, so that paging stops.
- */
+  /** Retries the resolution until each channel accepts it, so that paging stops. */
   private void tellEnd() {
     Instant end = backAt;
     if (end == null || heard.isEmpty() || !hasPassed(endTriedAt, ONE_MINUTE)) {
@@ -151,9 +137,10 @@ final class AwayNotice {
   }
 
   /**
- * Records that the control database is unavailable.
- * @param reason a complete sentence
- */
+   * Records that the control database is unavailable.
+   *
+   * @param reason a complete sentence
+   */
   void away(String reason) {
     if (awaySince == null) {
       awaySince = time.nanoTime();
@@ -170,7 +157,7 @@ final class AwayNotice {
           mine
               ? "No failover can be started. "
               : "This instance cannot reach the control database or the leader instance."
-+ " Failover may be impossible. ";
+                  + " Failover may be impossible. ";
       notice = new Notice(ids.next(), Notice.Occasion.BEGUN, List.of(alert(effect + reason)));
     }
     Notice begun = notice;
@@ -188,8 +175,9 @@ final class AwayNotice {
   }
 
   /**
- * Adds the other open alerts, because Alertmanager resolves alerts that are not resent and regular delivery has stopped.
- */
+   * Adds the other open alerts, because Alertmanager resolves alerts that are not resent and
+   * regular delivery has stopped.
+   */
   private Notice mirrored(Notice begun, String channel) {
     Stream<Alert> others =
         lasting.get().stream()
@@ -229,7 +217,11 @@ final class AwayNotice {
             if (post.send(what, target, channel) instanceof Receipt.Taken) {
               taken.run();
             } else {
-              LOG.log(Level.WARNING, "Delivery to channel {0} failed for notification: {1}", channel, what.headline());
+              LOG.log(
+                  Level.WARNING,
+                  "Delivery to channel {0} failed for notification: {1}",
+                  channel,
+                  what.headline());
             }
           } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

@@ -24,9 +24,7 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and writes channels, routes, silences and delivery records in the control database.
- */
+/** Reads and writes channels, routes, silences and delivery records in the control database. */
 @Dependent
 final class ChannelRows {
   private static final String CHANNELS =
@@ -35,9 +33,7 @@ final class ChannelRows {
         from alert_channel order by name\
       """;
 
-  /**
- * Resets the delivery status and claim, which applied to the previous address.
- */
+  /** Resets the delivery status and claim, which applied to the previous address. */
   private static final String SAVE =
       """
       insert into alert_channel (id, name, type, shown, sealed_target, created_at)
@@ -57,9 +53,7 @@ final class ChannelRows {
             over = excluded.over\
       """;
 
-  /**
- * Counts an undecryptable target as two failures, so that its alert opens immediately.
- */
+  /** Counts an undecryptable target as two failures, so that its alert opens immediately. */
   private static final String CLOSED =
       """
       update alert_channel set failures = greatest(failures, 2), trouble = ?, next_try_at = ?
@@ -75,9 +69,7 @@ final class ChannelRows {
        where channel_id = ? and alert_id in (select id from alert where resolved_at is null)\
       """;
 
-  /**
- * New recipients are not notified of alerts that have already resolved.
- */
+  /** New recipients are not notified of alerts that have already resolved. */
   private static final String NO_MORE =
       "update alert_told set over = true where channel_id = ? and not over";
 
@@ -114,8 +106,8 @@ final class ChannelRows {
   }
 
   /**
- * @param id the id of the existing channel with that name, if there is one
- */
+   * @param id the id of the existing channel with that name, if there is one
+   */
   void save(
       Connection connection, UUID id, String name, ChannelTarget target, String shown, Instant now)
       throws SQLException {
@@ -139,9 +131,7 @@ final class ChannelRows {
     return read(sealer.open(channel, sealed), ChannelTarget.class);
   }
 
-  /**
- * Returns a channel's target. If it cannot be decrypted, records the error and returns empty.
- */
+  /** Returns a channel's target. If it cannot be decrypted, records the error and returns empty. */
   Optional<ChannelTarget> readable(Connection connection, Channel channel, Instant now)
       throws SQLException {
     try {
@@ -153,8 +143,9 @@ final class ChannelRows {
   }
 
   /**
- * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded, because other instances may have the key.
- */
+   * Returns a channel's target, or empty if this instance cannot decrypt it. No error is recorded,
+   * because other instances may have the key.
+   */
   Optional<ChannelTarget> readableHere(Connection connection, Channel channel) throws SQLException {
     try {
       return Optional.of(target(connection, channel.id()));
@@ -164,16 +155,15 @@ final class ChannelRows {
   }
 
   /**
- * Resets a channel's failure count.
- * @param trouble a message about rejected recipients, or null
- */
+   * Resets a channel's failure count.
+   *
+   * @param trouble a message about rejected recipients, or null
+   */
   void well(Connection connection, UUID channel, @Nullable String trouble) throws SQLException {
     Sql.update(connection, WELL, trouble, channel);
   }
 
-  /**
- * Clears the delivery records, so that new recipients are notified of all open alerts.
- */
+  /** Clears the delivery records, so that new recipients are notified of all open alerts. */
   void forgetTold(Connection connection, UUID channel) throws SQLException {
     Sql.update(connection, UNTOLD, channel);
     Sql.update(connection, NO_MORE, channel);
@@ -206,9 +196,7 @@ final class ChannelRows {
     }
   }
 
-  /**
- * Returns the silences that end after the given time.
- */
+  /** Returns the silences that end after the given time. */
   List<Silence> silences(Connection connection, Instant since) throws SQLException {
     return Sql.list(
         connection,

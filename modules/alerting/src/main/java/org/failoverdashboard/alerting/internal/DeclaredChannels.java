@@ -29,14 +29,13 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Imports the channels and routes of an inventory document, with the same validation as the REST API.
+ * Imports the channels and routes of an inventory document, with the same validation as the REST
+ * API.
  */
 final class DeclaredChannels implements DeclaredBeside {
   private static final String PLACE = "alerting.";
 
-  /**
- * The desired state of a channel.
- */
+  /** The desired state of a channel. */
   private record Wanted(String name, Optional<ChannelTarget> before, ChannelTarget target) {
     boolean changes() {
       return before.filter(target::equals).isEmpty();
@@ -57,9 +56,10 @@ final class DeclaredChannels implements DeclaredBeside {
   }
 
   /**
- * The changes to apply.
- * @param routes null if the routes are unchanged
- */
+   * The changes to apply.
+   *
+   * @param routes null if the routes are unchanged
+   */
   private record Plan(
       List<Wanted> channels,
       List<String> deleted,
@@ -113,9 +113,7 @@ final class DeclaredChannels implements DeclaredBeside {
     return changes;
   }
 
-  /**
- * Runs outside a transaction because it performs DNS lookups.
- */
+  /** Runs outside a transaction because it performs DNS lookups. */
   private void refuseForbidden(Plan plan) {
     List<Violation> forbidden = new ArrayList<>();
     for (int i = 0; i < plan.channels().size(); i++) {

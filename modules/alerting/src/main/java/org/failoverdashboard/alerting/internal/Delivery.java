@@ -33,29 +33,28 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers due notifications, with one thread per channel so that a slow receiver blocks no other.
- * <p>Invariants: only one instance sends to a channel at a time, and each delivery is recorded before the next begins. No control database connection is held while waiting for a receiver.
+ *
+ * <p>Invariants: only one instance sends to a channel at a time, and each delivery is recorded
+ * before the next begins. No control database connection is held while waiting for a receiver.
  */
 final class Delivery {
   private static final Logger LOG = System.getLogger(Delivery.class.getName());
 
-  /**
- * Claims a channel. The claim expires unless this instance renews it.
- */
+  /** Claims a channel. The claim expires unless this instance renews it. */
   private static final String CLAIM =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
        where id = ? and (busy_until is null or busy_until < clock_timestamp())\
       """;
 
-  /**
- * Renews the claim, unless the channel was edited during the delivery.
- */
+  /** Renews the claim, unless the channel was edited during the delivery. */
   private static final String GO_ON =
       """
       update alert_channel set busy_until = clock_timestamp() + interval '30 s'
@@ -76,20 +75,19 @@ final class Delivery {
        where id = ? and busy_until is not null\
       """;
 
-  /**
- * How long resolved alerts are resent to Alertmanager.
- */
+  /** How long resolved alerts are resent to Alertmanager. */
   private static final Duration ENDED = Duration.ofMinutes(5);
 
-  /**
- * Two failures open an alert. Counting more rejections would only increase the backoff.
- */
+  /** Two failures open an alert. Counting more rejections would only increase the backoff. */
   private static final int TWICE = 2;
 
+  private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(1));
+
   /**
- * A rejected notification, which is retried without delaying others.
- * @param times consecutive rejections; 0 if it was only rejected as part of a group
- */
+   * A rejected notification, which is retried without delaying others.
+   *
+   * @param times consecutive rejections; 0 if it was only rejected as part of a group
+   */
   private record Refusal(List<Alert> alerts, String why, int times, Instant again) {}
 
   private final Transactions transactions;
@@ -104,14 +102,12 @@ final class Delivery {
   private final Time time;
   private final Set<UUID> underWay = ConcurrentHashMap.newKeySet();
 
-  /**
- * Keyed by channel and notification. Not stored, so a new leader retries immediately.
- */
+  /** Keyed by channel and notification. Not stored, so a new leader retries immediately. */
   private final Map<UUID, Map<UUID, Refusal>> refusals = new ConcurrentHashMap<>();
 
   /**
- * @param declared supplies all clusters in the inventory
- */
+   * @param declared supplies all clusters in the inventory
+   */
   Delivery(
       Transactions transactions,
       ChannelRows rows,
@@ -135,9 +131,7 @@ final class Delivery {
     this.time = time;
   }
 
-  /**
- * Starts all due deliveries without waiting for them.
- */
+  /** Starts all due deliveries without waiting for them. */
   void deliver() {
     Instant now = time.now();
     transactions
@@ -165,9 +159,7 @@ final class Delivery {
         .forEach(this::begin);
   }
 
-  /**
- * Renews the claims of running deliveries, so that no other instance sends duplicates.
- */
+  /** Renews the claims of running deliveries, so that no other instance sends duplicates. */
   void goOn() {
     if (!underWay.isEmpty()) {
       transactions.run(connection -> {
@@ -180,9 +172,7 @@ final class Delivery {
     }
   }
 
-  /**
- * Returns all pending notifications, including recently rejected ones.
- */
+  /** Returns all pending notifications, including recently rejected ones. */
   private List<Notice> waiting(Notices notices, Channel channel) {
     if (channel.failures() == 0) {
       // The channel may have been edited or tested successfully since the rejection.
@@ -201,9 +191,7 @@ final class Delivery {
     return refusals.computeIfAbsent(channel.id(), _ -> new ConcurrentHashMap<>());
   }
 
-  /**
- * Returns the rejection if its retry is not yet due.
- */
+  /** Returns the rejection if its retry is not yet due. */
   private Optional<Refusal> resting(Channel channel, Notice notice, Instant now) {
     return Optional.ofNullable(refused(channel).get(notice.id()))
         .filter(refusal -> refusal.again().isAfter(now));
@@ -285,8 +273,12 @@ final class Delivery {
           trouble = why;
         }
         case Receipt.Later(String why, Duration wanted) -> {
-          LOG.log(Level.WARNING, "Delivery to channel {0} failed and will be retried: {1}", channel.name(), why);
-          Duration pause = Pauses.after(channel.failures() + 1);
+          LOG.log(
+              Level.WARNING,
+              "Delivery to channel {0} failed and will be retried: {1}",
+              channel.name(),
+              why);
+          Duration pause = BACKOFF.delay(channel.failures() + 1);
           Instant again = time.now().plus(wanted.compareTo(pause) > 0 ? wanted : pause);
           end(channel, toldAt, channel.failures() + 1, why, again);
           return;
@@ -296,9 +288,7 @@ final class Delivery {
     end(channel, toldAt, failures, trouble, null);
   }
 
-  /**
- * Schedules a retry of a rejected notification. The channel may still accept others.
- */
+  /** Schedules a retry of a rejected notification. The channel may still accept others. */
   private void refuse(Channel channel, Notice notice, String why) {
     LOG.log(Level.WARNING, "Channel {0} rejected a notification: {1}", channel.name(), why);
     Map<UUID, Refusal> refused = refused(channel);
@@ -312,15 +302,16 @@ final class Delivery {
           notice.id(),
           (_, before) -> {
             int times = before == null ? 1 : before.times() + 1;
-            return new Refusal(notice.alerts(), why, times, now.plus(Pauses.after(times)));
+            return new Refusal(notice.alerts(), why, times, now.plus(BACKOFF.delay(times)));
           });
     }
   }
 
   /**
- * Records a delivery, unless the channel has gained recipients since it began.
- * @return false if the channel was edited during the delivery
- */
+   * Records a delivery, unless the channel has gained recipients since it began.
+   *
+   * @return false if the channel was edited during the delivery
+   */
   private boolean record(Connection connection, Channel channel, ChannelTarget told, Notice notice)
       throws SQLException {
     Instant now = time.now();
@@ -357,9 +348,9 @@ final class Delivery {
   }
 
   /**
- * @param toldAt null if nothing was delivered
- * @param again the earliest retry, or null for no delay
- */
+   * @param toldAt null if nothing was delivered
+   * @param again the earliest retry, or null for no delay
+   */
   private void end(
       Channel channel,
       @Nullable Instant toldAt,
@@ -368,24 +359,5 @@ final class Delivery {
       @Nullable Instant again) {
     transactions.run(
         connection -> Sql.update(connection, END, toldAt, failures, trouble, again, channel.id()));
-  }
-
-  /** How long what failed is left alone: longer each time, and never for long. */
-  private static final class Pauses {
-    private static final Duration FIRST = Duration.ofSeconds(5);
-    private static final Duration LONGEST = Duration.ofMinutes(1);
-
-    private Pauses() {}
-
-    /**
-     * @param failures in a row, from 1
-     */
-    public static Duration after(int failures) {
-      Duration pause = FIRST;
-      for (int i = 1; i < failures && pause.compareTo(LONGEST) < 0; i++) {
-        pause = pause.multipliedBy(2);
-      }
-      return pause.compareTo(LONGEST) < 0 ? pause : LONGEST;
-    }
   }
 }

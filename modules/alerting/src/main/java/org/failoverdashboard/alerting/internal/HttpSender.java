@@ -23,9 +23,7 @@ import org.failoverdashboard.alerting.api.ChannelType;
 import org.failoverdashboard.alerting.domain.ChannelTarget;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 
-/**
- * Sends notifications by HTTP POST. Redirects are not followed.
- */
+/** Sends notifications by HTTP POST. Redirects are not followed. */
 final class HttpSender {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
   private static final Duration LONGEST_WISH = Duration.ofMinutes(10);
@@ -39,8 +37,8 @@ final class HttpSender {
   private final ObjectMapper json;
 
   /**
- * @param tls defines the trusted certificates
- */
+   * @param tls defines the trusted certificates
+   */
   HttpSender(ObjectMapper json, SSLContext tls) {
     this.http = HttpClient.newBuilder().connectTimeout(PATIENCE).sslContext(tls).build();
     this.json = json;
@@ -95,9 +93,7 @@ final class HttpSender {
             : said + ". Check the address and the secret");
   }
 
-  /**
- * Parses a {@code Retry-After} header that is given in seconds.
- */
+  /** Parses a {@code Retry-After} header that is given in seconds. */
   private static Duration wish(HttpResponse<Void> answer) {
     long seconds =
         answer

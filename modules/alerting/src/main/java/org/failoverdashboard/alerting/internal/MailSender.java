@@ -36,24 +36,21 @@ import org.failoverdashboard.alerting.domain.NoticeBodies;
 import org.failoverdashboard.alerting.internal.NoticeSender.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends notifications by SMTP. Emails about the same notification form one thread.
- */
+/** Sends notifications by SMTP. Emails about the same notification form one thread. */
 final class MailSender {
   private static final Logger LOG = System.getLogger(MailSender.class.getName());
   private static final String PATIENCE_MS = "10000";
 
   /**
- * The timeout for the reply to the message data. A server may relay the message before it replies, so a short timeout causes duplicates. RFC 5321, 4.5.3.2.6, suggests ten minutes.
- */
+   * The timeout for the reply to the message data. A server may relay the message before it
+   * replies, so a short timeout causes duplicates. RFC 5321, 4.5.3.2.6, suggests ten minutes.
+   */
   private static final Duration TAKING = Duration.ofMinutes(2);
 
   private static final String UTF_8 = StandardCharsets.UTF_8.name();
   private static final String DOMAIN = "@failover-dashboard>";
 
-  /**
- * A socket factory that allows changing the read timeout of its last socket.
- */
+  /** A socket factory that allows changing the read timeout of its last socket. */
   private static final class Line extends SocketFactory {
     private final SocketFactory real;
     private @Nullable Socket last;
@@ -98,9 +95,7 @@ final class MailSender {
     }
   }
 
-  /**
- * An email with a fixed Message-ID, which follow-up emails refer to.
- */
+  /** An email with a fixed Message-ID, which follow-up emails refer to. */
   private final class Letter extends MimeMessage {
     private final String id;
     private final Line line;
@@ -128,15 +123,15 @@ final class MailSender {
   private final Duration taking;
 
   /**
- * @param tls defines the trusted certificates
- */
+   * @param tls defines the trusted certificates
+   */
   MailSender(NoticeBodies bodies, SSLContext tls) {
     this(bodies, tls, TAKING);
   }
 
   /**
- * @param taking the timeout for the reply to the message data
- */
+   * @param taking the timeout for the reply to the message data
+   */
   MailSender(NoticeBodies bodies, SSLContext tls, Duration taking) {
     this.bodies = bodies;
     this.tls = tls;
@@ -154,7 +149,7 @@ final class MailSender {
     properties.setProperty("mail." + server.getScheme() + ".socketFactory.fallback", "false");
     if (encrypted) {
       // For a write timeout, the library wraps the socket, treats it as unencrypted, and
-// applies TLS a second time (SocketFetcher.createSocket).
+      // applies TLS a second time (SocketFetcher.createSocket).
       properties.remove("mail.smtps.writetimeout");
     }
     Session session = Session.getInstance(properties);
@@ -198,9 +193,7 @@ final class MailSender {
         .findFirst();
   }
 
-  /**
- * A failure to close does not affect a message that was already accepted.
- */
+  /** A failure to close does not affect a message that was already accepted. */
   private static void close(Transport transport) {
     try {
       transport.close();
@@ -221,9 +214,7 @@ final class MailSender {
         .collect(Collectors.joining(", "));
   }
 
-  /**
- * Requires TLS when a password is used, and verifies the server's identity.
- */
+  /** Requires TLS when a password is used, and verifies the server's identity. */
   private Properties properties(URI server, boolean password) {
     String protocol = "mail." + server.getScheme() + ".";
     Properties properties = new Properties();
@@ -267,9 +258,7 @@ final class MailSender {
     return letter;
   }
 
-  /**
- * Removes line breaks to prevent header injection.
- */
+  /** Removes line breaks to prevent header injection. */
   static String oneLine(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ").strip();
   }

@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends a notification over HTTP or SMTP, depending on the channel type.
- */
+/** Sends a notification over HTTP or SMTP, depending on the channel type. */
 final class NoticeSender {
   private final NoticeBodies bodies;
   private final HttpSender web;
@@ -34,16 +32,17 @@ final class NoticeSender {
   }
 
   /**
- * Returns why the target's address is forbidden, if it is. Checked before every delivery, because DNS records can change.
- */
+   * Returns why the target's address is forbidden, if it is. Checked before every delivery, because
+   * DNS records can change.
+   */
   static Optional<String> refusal(ChannelTarget target) {
     return Optional.ofNullable(URI.create(target.address()).getHost())
         .flatMap(ForbiddenAddresses::refusal);
   }
 
   /**
- * @param channel the channel name
- */
+   * @param channel the channel name
+   */
   Receipt send(Notice notice, ChannelTarget target, String channel) throws InterruptedException {
     Optional<String> refusal = refusal(target);
     if (refusal.isPresent()) {
@@ -54,13 +53,11 @@ final class NoticeSender {
         : web.send(target, bodies.of(notice, target, channel, time.now()));
   }
 
-  /**
- * The result of a delivery attempt.
- */
+  /** The result of a delivery attempt. */
   sealed interface Receipt {
     /**
- * @param leftOut a message about rejected recipients; null if all were accepted
- */
+     * @param leftOut a message about rejected recipients; null if all were accepted
+     */
     record Taken(String said, @Nullable String leftOut) implements Receipt {
       Taken(String said) {
         this(said, null);
@@ -68,23 +65,20 @@ final class NoticeSender {
     }
 
     /**
- * The receiver is temporarily unavailable.
- * @param wanted the delay that it requested, or zero
- */
+     * The receiver is temporarily unavailable.
+     *
+     * @param wanted the delay that it requested, or zero
+     */
     record Later(String why, Duration wanted) implements Receipt {}
 
-    /**
- * Describes a failed TLS handshake.
- */
+    /** Describes a failed TLS handshake. */
     static String untrusted(SSLException why) {
       return "The receiver's certificate is not trusted, or it does not support TLS. For a"
-+ " private CA, set FAILOVER_ALERTS_CA_FILE. "
+          + " private CA, set FAILOVER_ALERTS_CA_FILE. "
           + why.getMessage();
     }
 
-    /**
- * The receiver rejected this notification but may accept others.
- */
+    /** The receiver rejected this notification but may accept others. */
     record Refused(String why) implements Receipt {}
   }
 }

@@ -31,38 +31,28 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores alerts in the control database. Each change and its event share one transaction.
- */
+/** Stores alerts in the control database. Each change and its event share one transaction. */
 final class StoredAlerts implements Alerts {
   private static final String RETELL = "update alert set summary = ? where id = ?";
 
   private static final String RESOLVE =
       "update alert set resolved_at = ? where id = ? and resolved_at is null";
 
-  /**
- * The latest acknowledgment wins, so that an alert can be handed over.
- */
+  /** The latest acknowledgment wins, so that an alert can be handed over. */
   private static final String ACKNOWLEDGE =
       """
       update alert set acknowledged_at = ?, acknowledged_by = ?, acknowledged_reason = ?
        where id = ? and resolved_at is null and acknowledged_by is distinct from ?\
       """;
 
-  /**
- * The events of deleted alerts remain in the history.
- */
+  /** The events of deleted alerts remain in the history. */
   private static final String FORGET =
       "delete from alert where resolved_at < clock_timestamp() - interval '90 days'";
 
-  /**
- * How long warnings stay silenced after maintenance ends.
- */
+  /** How long warnings stay silenced after maintenance ends. */
   private static final Duration AFTERWARDS = Duration.ofMinutes(1);
 
-  /**
- * How often the stored silence is extended during maintenance.
- */
+  /** How often the stored silence is extended during maintenance. */
   private static final Duration RENEWED = Duration.ofSeconds(10);
 
   private static final String IN_HAND = "assigned to the incident";
@@ -78,9 +68,9 @@ final class StoredAlerts implements Alerts {
   private volatile List<Alert> lasting = List.of();
 
   /**
- * @param declared supplies all clusters in the inventory
- * @param incident assigns an alert's incident to the user who acknowledged the alert
- */
+   * @param declared supplies all clusters in the inventory
+   * @param incident assigns an alert's incident to the user who acknowledged the alert
+   */
   StoredAlerts(
       Transactions transactions,
       ChannelRows rows,
@@ -105,9 +95,7 @@ final class StoredAlerts implements Alerts {
     return lasting;
   }
 
-  /**
- * Returns the last known open alerts, for use while the control database is unavailable.
- */
+  /** Returns the last known open alerts, for use while the control database is unavailable. */
   List<Alert> lasting() {
     return lasting;
   }
@@ -156,7 +144,10 @@ final class StoredAlerts implements Alerts {
 
   private DomainEvent acknowledged(Alert alert, Actor by, String why) {
     return events.of(
-        alert, "alert.acknowledged", by, why.isEmpty() ? by.name() + " acknowledged the alert" : why);
+        alert,
+        "alert.acknowledged",
+        by,
+        why.isEmpty() ? by.name() + " acknowledged the alert" : why);
   }
 
   private static String refusal(Alert alert) {
@@ -167,8 +158,8 @@ final class StoredAlerts implements Alerts {
   }
 
   /**
- * @param by the instance that evaluated the rules
- */
+   * @param by the instance that evaluated the rules
+   */
   void change(List<AlertChange> changes, Actor by) {
     List<Silence> works = Notices.silences(List.of(), declared.get());
     if (changes.isEmpty() && works.isEmpty()) {
@@ -227,9 +218,7 @@ final class StoredAlerts implements Alerts {
     });
   }
 
-  /**
- * Extends maintenance silences, because the alerts that maintenance causes resolve after it.
- */
+  /** Extends maintenance silences, because the alerts that maintenance causes resolve after it. */
   private void outlast(
       Connection connection, List<Silence> works, List<AlertChange> changes, Instant now)
       throws SQLException {

@@ -51,14 +51,13 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores channels, routes and silences in the control database. Each change and its event share one transaction.
+ * Stores channels, routes and silences in the control database. Each change and its event share one
+ * transaction.
  */
 final class StoredChannels implements Channels {
   private static final Duration LONGEST_SILENCE = Duration.ofDays(90);
 
-  /**
- * Receivers that keep a test alert open until it is explicitly resolved.
- */
+  /** Receivers that keep a test alert open until it is explicitly resolved. */
   private static final Set<ChannelType> ENDED_BY_HAND =
       EnumSet.of(ChannelType.PAGERDUTY, ChannelType.WEBHOOK);
 
@@ -95,9 +94,10 @@ final class StoredChannels implements Channels {
   }
 
   /**
- * Returns the targets that can be decrypted, by channel name.
- * @param leading whether this instance is the leader, which records decryption errors
- */
+   * Returns the targets that can be decrypted, by channel name.
+   *
+   * @param leading whether this instance is the leader, which records decryption errors
+   */
   Map<String, ChannelTarget> targets(boolean leading) {
     return transactions.run(connection -> {
       Map<String, ChannelTarget> targets = new HashMap<>();
@@ -273,9 +273,7 @@ final class StoredChannels implements Channels {
     });
   }
 
-  /**
- * Exports the address only for email, because other addresses can contain a secret.
- */
+  /** Exports the address only for email, because other addresses can contain a secret. */
   private static NamedChannel exported(String name, ChannelTarget target) {
     boolean mail = target.type() == ChannelType.EMAIL;
     return new NamedChannel(

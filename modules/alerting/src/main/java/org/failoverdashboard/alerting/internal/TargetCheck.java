@@ -27,13 +27,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates a channel form and converts it to a {@link ChannelTarget}.
- */
+/** Validates a channel form and converts it to a {@link ChannelTarget}. */
 final class TargetCheck {
-  /**
- * Host name suffixes that identify the channel type.
- */
+  /** Host name suffixes that identify the channel type. */
   private static final Map<String, ChannelType> HOSTS =
       Map.of(
           "hooks.slack.com", SLACK,
@@ -51,9 +47,7 @@ final class TargetCheck {
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9_.-]{0,39}");
   private static final int MOST_MAILBOXES = 50;
 
-  /**
- * The highest character code that is valid in an HTTP header.
- */
+  /** The highest character code that is valid in an HTTP header. */
   private static final int LAST_OF_HEADER = 255;
 
   private final ChannelForm form;
@@ -64,8 +58,8 @@ final class TargetCheck {
   }
 
   /**
- * @throws InvalidInputException if the channel name is invalid
- */
+   * @throws InvalidInputException if the channel name is invalid
+   */
   static void name(String name) {
     if (!NAME.matcher(name).matches()) {
       throw new InvalidInputException(
@@ -74,8 +68,8 @@ final class TargetCheck {
   }
 
   /**
- * @throws InvalidInputException with all violations
- */
+   * @throws InvalidInputException with all violations
+   */
   static ChannelTarget read(ChannelForm form) {
     TargetCheck check = new TargetCheck(form);
     ChannelTarget target = check.target();
@@ -84,8 +78,9 @@ final class TargetCheck {
   }
 
   /**
- * Fills omitted fields from the stored target, but only for the same server, so that secrets never reach another one. An empty string clears a field.
- */
+   * Fills omitted fields from the stored target, but only for the same server, so that secrets
+   * never reach another one. An empty string clears a field.
+   */
   static ChannelForm completed(ChannelForm form, ChannelTarget before) {
     String type = Reasons.stripped(form.type());
     boolean stays = Reasons.stripped(form.address()).isEmpty();
@@ -115,9 +110,7 @@ final class TargetCheck {
     }
   }
 
-  /**
- * Formats the destination for display. Omits the path, which is a secret for Slack and Teams.
- */
+  /** Formats the destination for display. Omits the path, which is a secret for Slack and Teams. */
   static String shown(ChannelTarget target) {
     URI address = URI.create(target.address());
     String place = address.getScheme() + "://" + address.getRawAuthority();
@@ -196,7 +189,9 @@ final class TargetCheck {
     try {
       URI uri = new URI(address);
       if (address.isEmpty()) {
-        wrong("address", "is required: the receiver's URL, such as https://hooks.slack.com/services/…");
+        wrong(
+            "address",
+            "is required: the receiver's URL, such as https://hooks.slack.com/services/…");
       } else if (uri.getHost() == null) {
         wrong("address", "must be an absolute URL, such as https://example.com/alerts");
       } else if (uri.getRawUserInfo() != null) {

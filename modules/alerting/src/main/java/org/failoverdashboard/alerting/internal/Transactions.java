@@ -8,14 +8,10 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.OneInstance;
 
-/**
- * Runs work in a control database transaction.
- */
+/** Runs work in a control database transaction. */
 @OneInstance
 final class Transactions {
-  /**
- * The statements of one transaction.
- */
+  /** The statements of one transaction. */
   @FunctionalInterface
   interface Work<T> {
     T on(Connection connection) throws SQLException;
@@ -31,8 +27,8 @@ final class Transactions {
   }
 
   /**
- * @throws ControlDatabaseException if the transaction fails
- */
+   * @throws ControlDatabaseException if the transaction fails
+   */
   <T> T run(Work<T> work) {
     database.requireMigrated();
     try (Connection connection = control.getConnection()) {

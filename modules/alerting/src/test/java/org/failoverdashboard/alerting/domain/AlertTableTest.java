@@ -88,7 +88,9 @@ class AlertTableTest {
         new Case(
             "nobody takes writes",
             seen(with(dead, incident("orders", Incident.State.RUNNING, null, CONFIRMED))),
-            Map.of("orders/primary-lost", "Primary orders-1 has failed and the cluster does not accept writes")),
+            Map.of(
+                "orders/primary-lost",
+                "Primary orders-1 has failed and the cluster does not accept writes")),
         new Case(
             "nobody may take over",
             seen(with(dead, incident("orders", Incident.State.BLOCKED, null, CONFIRMED, BLOCKED))),

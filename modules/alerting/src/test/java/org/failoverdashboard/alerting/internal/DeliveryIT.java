@@ -533,7 +533,8 @@ class DeliveryIT {
   @Test
   void aChannelThatHasNothingToTakeOrTookATestIsWellAgain() throws SQLException {
     Receiver receiver = channel("here", ChannelType.WEBHOOK);
-    String failed = "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
+    String failed =
+        "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
 
     control.execute(failed);
     observers.forEach(Delivery::deliver);
@@ -575,7 +576,8 @@ class DeliveryIT {
 
     assertThat(channels.test("here", ANN).taken()).isFalse();
     assertThat(channels.test("here", ANN).taken()).isTrue();
-    assertThat(receiver.taken().getFirst().path("text").asText()).contains("Test notification sent by ann");
+    assertThat(receiver.taken().getFirst().path("text").asText())
+        .contains("Test notification sent by ann");
   }
 
   /** Whoever keeps alerts until they are over would keep it for ever. */

@@ -69,7 +69,8 @@ class HttpSenderTest {
     receiver.answerNext(429);
 
     assertThat(send(receiver.address()))
-        .isEqualTo(new Receipt.Later("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
+        .isEqualTo(
+            new Receipt.Later("The receiver returned HTTP 429", Duration.ofSeconds(seconds)));
   }
 
   @Test

@@ -107,7 +107,10 @@ class MailSenderTest {
 
   /** All would get it again and again for the sake of one, or of a server that says no goodbye. */
   @ParameterizedTest
-  @CsvSource({"nobody, ", "bob, 'The mail server accepted the message, but not for bob@example.com'"})
+  @CsvSource({
+    "nobody, ",
+    "bob, 'The mail server accepted the message, but not for bob@example.com'"
+  })
   void whatWasTakenForSomeIsTaken(String unknown, @Nullable String leftOut)
       throws IOException, InterruptedException {
     List<String> heard = new CopyOnWriteArrayList<>();
@@ -118,7 +121,8 @@ class MailSenderTest {
       assertThat(send(rude.getLocalPort(), Occasion.BEGUN, ""))
           .isEqualTo(
               new Receipt.Taken(
-                  Objects.requireNonNullElse(leftOut, "The mail server accepted the message"), leftOut));
+                  Objects.requireNonNullElse(leftOut, "The mail server accepted the message"),
+                  leftOut));
       thread.join();
     }
     assertThat(heard).contains("RCPT TO:<ann@example.com>", "DATA", ".");
