@@ -15,7 +15,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const here = dirname(fileURLToPath(import.meta.url));
-const out = resolve(process.argv[2] ?? fail("say where to build: node build.mjs OUT"));
+const out = resolve(process.argv[2] ?? fail("Usage: node build.mjs OUT"));
 const packages = join(out, "node_modules");
 
 if (Number(process.versions.node.split(".")[0]) < 18) fail(`Node.js 18 or newer is needed, this is ${process.version}`);
@@ -37,11 +37,11 @@ function install() {
   if (existsSync(stamp) && readFileSync(stamp, "utf8") === hash) return;
   const npm = spawnSync("npm", ["ci", "--prefer-offline", "--loglevel=error"], { cwd: out, stdio: "inherit" });
   if (npm.error) fail(`npm could not be started (${npm.error.code}); install it: sudo apt-get install -y nodejs npm`);
-  if (npm.status !== 0) fail("npm could not install the packages of package-lock.json; what it said stands above");
+  if (npm.status !== 0) fail("npm could not install the packages in package-lock.json. See its output above.");
   writeFileSync(stamp, hash);
 }
 
-/** The continents as GeoJSON to a hundredth of a degree, without Antarctica, where no region stands. */
+/** Writes the continents as GeoJSON, rounded to 0.01 degrees. Antarctica is omitted. */
 function outlines() {
   const { feature } = load("topojson-client");
   const atlas = load("world-atlas/land-110m.json");

@@ -1,4 +1,4 @@
-// How the reader wants it: light or dark, local time or UTC, single keys or not.
+// Display settings: theme, time zone and single-key shortcuts.
 
 import { on, place } from "../lib/dom.js";
 import { prefer, setting } from "../lib/settings.js";

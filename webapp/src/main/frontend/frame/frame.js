@@ -1,4 +1,4 @@
-// What every page has: the live link with its age, running incidents on top, search, keys, and how the reader wants it.
+// Shared page frame: live connection, incident banners, search, shortcuts and display settings.
 
 import { on, place, show } from "../lib/dom.js";
 import { age } from "../lib/format.js";
@@ -20,13 +20,13 @@ import { fresh, linkStatus, notices } from "./status.js";
 import { startTimes } from "./times.js";
 
 const title = document.title;
-/** The moment that this page shows; null for now. */
+/** The point in time that this page shows; null for the live view. */
 const past = asOf();
 
 let state = empty();
-/** What is shown while the reader has frozen the page. */
+/** The state shown while the user has frozen the page. */
 let frozen = null;
-/** The server's clock less this one's, in ms: ages are told by the server's. */
+/** Server clock minus browser clock, in ms. Ages are computed from server time. */
 let skew = 0;
 let drawing = false;
 let draw = () => {};
@@ -61,12 +61,12 @@ export function start(options = {}) {
   startDisplay();
   startTimes();
   warn();
-  // In a small window the pages stand in a row that scrolls.
+  // The navigation scrolls horizontally in narrow windows.
   document.querySelector(".bar nav [aria-current=page]")?.scrollIntoView({ block: "nearest", inline: "center" });
   startKeys({ freeze });
   startSearch(() => state, { freeze });
   addEventListener("preferred", soon);
-  // Ages grow by themselves.
+  // Refreshes relative times.
   setInterval(() => {
     if (!frozen) age(moment());
     soon();
@@ -84,16 +84,16 @@ function heard(message) {
   soon();
 }
 
-/** In the tab's title: it is all that is seen of a page in the background, where nothing is drawn. */
+/** Shows the number of active incidents in the tab title, which stays visible for background tabs. */
 function warn() {
   const open = state.incidents.filter(running).length;
-  document.title = past ? `The past: ${title}` : open > 0 ? `(${open}) ${title}` : title;
+  document.title = past ? `Historical view: ${title}` : open > 0 ? `(${open}) ${title}` : title;
 }
 
-/** By the server's clock; in the past the moment that is shown, in which time stands still. */
+/** Returns the server time, or the selected time in a historical view. */
 export const moment = () => (past ? past.ms : Date.now() + skew);
 
-/** Draws at the next frame, however often it is asked for until then. */
+/** Schedules a render. Calls within one frame are coalesced. */
 export function soon() {
   if (drawing) return;
   drawing = true;
@@ -103,7 +103,7 @@ export function soon() {
   });
 }
 
-/** Stops what is shown from changing, or lets it go on; what comes in meanwhile is not lost. */
+/** Freezes or resumes the display. Messages are still applied while it is frozen. */
 function freeze() {
   frozen = frozen ? null : { ...state, frozenAt: Date.now() };
   const button = document.querySelector("[data-do=freeze]");

@@ -1,4 +1,4 @@
-// What can be done by keyboard from anywhere. The list of it is the dialog with the id "keys".
+// Global keyboard shortcuts. The dialog with the id "keys" lists them.
 
 import { on, place } from "../lib/dom.js";
 import { path } from "../lib/links.js";
@@ -7,7 +7,7 @@ import { nextTheme } from "./display.js";
 import { openSearch } from "./search.js";
 
 const GO = { o: "/", i: "/incidents", s: "/simulate", n: "/inventory", a: "/audit" };
-/** So long after "g" a letter still says where to go. */
+/** Time allowed for the second key of a "g" shortcut. */
 const PAIR_MS = 1_200;
 
 export function startKeys({ freeze }) {

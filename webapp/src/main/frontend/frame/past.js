@@ -1,4 +1,4 @@
-// Pages of clusters and regions as of a moment of the past: what takes the place of the live link, and the way there and back.
+// Historical view of the overview, cluster and region pages.
 
 import { h, on, place, show } from "../lib/dom.js";
 import { moment, utc } from "../lib/format.js";
@@ -7,30 +7,31 @@ import { ask } from "../lib/links.js";
 import { written } from "../lib/past.js";
 import { setting } from "../lib/settings.js";
 
-/** Asks once for everything as it was; takes the place of the live link. */
+/** Replaces the live connection with a single request for the historical state. */
 export class PastLink {
-  /** Why there is nothing to show; null when there is. */
+  /** The load error, or null. */
   problem = null;
 
   /**
-   * @param past the moment
-   * @param heard takes what was, as the first message of a live link
-   * @param changed is called when it turns out that there is nothing
+   * Loads the state.
+   * @param past the point in time
+   * @param heard receives the state as a snapshot message
+   * @param changed is called if loading fails
    */
   constructor(past, heard, changed) {
     ask(`/status?as_of=${encodeURIComponent(past.text)}`).then(
       (picture) => heard({ type: "snapshot", epoch: "past", seq: 0, at: new Date(past.ms).toISOString(), ...picture }),
       (refusal) => {
-        this.problem = [refusal.message, ...refusal.errors.map(({ reason }) => `The moment ${reason}.`)].join(" ");
+        this.problem = [refusal.message, ...refusal.errors.map(({ reason }) => `The time ${reason}.`)].join(" ");
         changed();
       },
     );
   }
 }
 
-export const pastStatus = () => [h("span", { class: "dot frozen" }), h("span", { class: "word" }, "The past")];
+export const pastStatus = () => [h("span", { class: "dot frozen" }), h("span", { class: "word" }, "Historical view")];
 
-/** Says plainly that this is not now, and leads back. */
+/** Renders the banner that marks a historical view and links to the live one. */
 export function pastNotice(past, link) {
   const now = new URLSearchParams(location.search);
   now.delete("at");
@@ -39,18 +40,18 @@ export function pastNotice(past, link) {
     h(
       "p",
       { class: "notice past-notice", "data-key": "past", id: "past-notice" },
-      badge({ word: "The past", icon: "stale", tone: "stale" }),
+      badge({ word: "Historical view", icon: "stale", tone: "stale" }),
       link.problem
         ? h("span", { role: "alert" }, link.problem)
-        : h("span", null, "As of ", h("b", null, h("time", { datetime: past.text }, utc(past.ms))), `, ${moment(past.ms, Date.now(), true)} ${where()}. Nothing can be done here.`),
-      h("a", { href: back, "data-do": "now" }, "Back to now"),
+        : h("span", null, "As of ", h("b", null, h("time", { datetime: past.text }, utc(past.ms))), `, ${moment(past.ms, Date.now(), true)} ${where()}. This view is read-only.`),
+      h("a", { href: back, "data-do": "now" }, "Back to live view"),
     ),
   ];
 }
 
 const where = () => (setting("zone") === "utc" ? "in UTC" : `in ${Intl.DateTimeFormat().resolvedOptions().timeZone}`);
 
-/** The dialog that asks for a moment, and the way up in the same one. */
+/** Sets up the time picker and keeps the selected time in breadcrumb links. */
 export function startPast(past) {
   if (past) for (const link of document.querySelectorAll(".trail a")) link.search = location.search;
   const dialog = place("past");
@@ -59,7 +60,7 @@ export function startPast(past) {
   const wrong = place("past-wrong");
   on("click", "[data-do=past]", () => {
     field.value ||= local(past?.ms || Date.now() - 60_000);
-    show(place("past-zone"), `The time of day ${where()}.`);
+    show(place("past-zone"), `Enter the time ${where()}.`);
     dialog.showModal();
     field.focus();
   });
@@ -68,7 +69,7 @@ export function startPast(past) {
     const at = written(field.value, setting("zone"));
     if (!at || Date.parse(at) > Date.now()) {
       wrong.hidden = false;
-      show(wrong, at ? "This moment lies in the future." : "Say a day and a time.");
+      show(wrong, at ? "This time is in the future." : "Enter a date and time.");
       return;
     }
     const search = new URLSearchParams(location.search);
@@ -77,7 +78,7 @@ export function startPast(past) {
   }, dialog);
 }
 
-/** A moment as a field for date and time takes it. */
+/** Formats a time for a datetime-local input. */
 function local(ms) {
   const date = new Date(ms);
   const shift = setting("zone") === "utc" ? 0 : date.getTimezoneOffset() * 60_000;

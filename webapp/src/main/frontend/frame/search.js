@@ -1,4 +1,4 @@
-// Finds everything that has a name: regions, clusters, nodes, incidents, and what can be done.
+// Global search for regions, clusters, nodes, incidents and actions.
 
 import { deedsOf } from "../lib/deeds.js";
 import { h, on, place, show } from "../lib/dom.js";
@@ -10,12 +10,12 @@ import { find } from "../lib/search.js";
 import { stopAll } from "../parts/simulations.js";
 import { nextTheme } from "./display.js";
 
-/** So many incidents of the past can be found by name; older ones stand on their page. */
+/** Limits how many past incidents are searchable. */
 const PAGES = 2;
 const PAGE = 200;
 
 let fleet = () => null;
-/** Incidents that are not in the live state, by id; null before somebody searched. */
+/** Incidents that are not in the live state, by id; null until the first search. */
 let older = null;
 let actions = [];
 let found = [];
@@ -29,11 +29,11 @@ export function startSearch(state, { freeze }) {
     ...(mayAct() ? [action("Simulate a fault", () => location.assign(path("/simulate"))), action("Stop all simulations", stopAll)] : []),
     action("Your account", () => location.assign(path("/account"))),
     action("Edit the inventory", () => location.assign(path("/inventory"))),
-    action("See who did what", () => location.assign(path("/audit"))),
+    action("Open the audit log", () => location.assign(path("/audit"))),
     action("Freeze or resume updates", freeze),
     action("Change the theme", nextTheme),
-    action("Show the keys", () => place("keys").showModal()),
-    action("Wall-screen mode", () => location.assign(`${path("/")}?${wallScreen()}`)),
+    action("Show keyboard shortcuts", () => place("keys").showModal()),
+    action("Wall display mode", () => location.assign(`${path("/")}?${wallScreen()}`)),
     action("Sign out", () => document.querySelector("[data-do=leave]").click()),
   ];
   const input = place("query");
@@ -64,18 +64,18 @@ async function remember() {
       cursor = `&cursor=${encodeURIComponent(next)}`;
     }
   } catch {
-    // Asked for again when somebody searches the next time.
+    // Retried on the next search.
     older = null;
   }
 }
 
-/** The newest first, as they are now where that is known. */
+/** Merges live and stored incidents, newest first. */
 function incidents(live) {
   const known = new Set(live.map(({ id }) => id));
   return [...live, ...(older ? [...older.values()].filter(({ id }) => !known.has(id)) : [])];
 }
 
-/** What the overview is filtered by stays so on the wall. */
+/** Wall display mode keeps the current overview filter. */
 function wallScreen() {
   const asked = new URLSearchParams(place("filter") ? location.search : "");
   asked.set("kiosk", "");
@@ -95,7 +95,7 @@ function everything() {
       kind: "incident", name: `${cluster} ${stamp(at)}`, detail: how.toLowerCase(), to: incidentPath(id),
     })),
     ...actions,
-    ...(mayAct() ? state.regions.map(({ code, name }) => ({ kind: "action", name: `Empty ${code}`, detail: `move every primary out of ${name}; asks first`, to: `${regionPath(code)}?do=evacuate` })) : []),
+    ...(mayAct() ? state.regions.map(({ code, name }) => ({ kind: "action", name: `Evacuate ${code}`, detail: `move all primaries out of ${name}; requires confirmation`, to: `${regionPath(code)}?do=evacuate` })) : []),
     ...state.clusters.filter(({ name }) => mayAct(name)).flatMap((cluster) => deedsOf(cluster, clusterPath)),
   ];
 }

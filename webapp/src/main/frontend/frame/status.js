@@ -1,4 +1,4 @@
-// Whether what is shown is fresh, and what of the program does not work.
+// Connection status and notices about degraded components.
 
 import { h } from "../lib/dom.js";
 import { duration, plural } from "../lib/format.js";
@@ -22,12 +22,13 @@ export function linkStatus(link, state, frozenFor) {
   return told("lost", state.loaded ? "Reconnecting" : "Connecting", link.age());
 }
 
-const named = ({ part }) => `${part[0].toUpperCase()}${part.slice(1).replaceAll("_", " ")}`;
+const LABELS = { storm_brake: "Circuit breaker" };
+
+const named = ({ part }) => LABELS[part] ?? `${part[0].toUpperCase()}${part.slice(1).replaceAll("_", " ")}`;
 
 /**
- * Said only when what is shown is old, or a part of the program does not work.
- *
- * @param frozen what is shown while the page is frozen; null when it is not
+ * Renders notices for stale data and degraded components.
+ * @param frozen the frozen state, or null
  */
 export function notices(link, state, frozen) {
   const begun = frozen ? begunSince(frozen.incidents, state.incidents) : 0;
@@ -36,7 +37,7 @@ export function notices(link, state, frozen) {
       "p",
       { class: "notice", "data-key": "begun", id: "begun" },
       badge({ word: "Frozen", icon: "pause", tone: "stale" }),
-      h("span", null, `${plural(begun, "incident")} began since.`),
+      h("span", null, `${plural(begun, "incident")} started since the page was frozen.`),
       h("button", { type: "button", class: "button strong", "data-do": "resume" }, "Resume updates"),
     ),
     state.loaded && !fresh(link) && h(
@@ -44,7 +45,7 @@ export function notices(link, state, frozen) {
       { class: "notice", "data-key": "stale", id: "stale" },
       badge({ word: "Not live", icon: "stale", tone: "stale" }),
       // The seconds go by unannounced: a screen reader says once that the page is not live.
-      h("span", { "aria-live": "off" }, `Showing data ${Math.floor(link.age() / 1000)} s old. The dashboard keeps trying to reconnect.`),
+      h("span", { "aria-live": "off" }, `Showing data ${Math.floor(link.age() / 1000)} s old. Reconnecting …`),
     ),
     ...state.degraded.map((part) =>
       h(

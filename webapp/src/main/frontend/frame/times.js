@@ -1,4 +1,4 @@
-// Moments that the server wrote, in UTC: on the screen they stand where the reader is, on paper as they are.
+// Converts server-rendered UTC times to the user's time zone. Printouts keep UTC.
 
 import { h, show } from "../lib/dom.js";
 import { stamp, utc } from "../lib/format.js";

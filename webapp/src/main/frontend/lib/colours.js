@@ -1,7 +1,7 @@
-// The colours of the theme in force, for what is drawn on a canvas.
+// Current theme colors for canvas rendering.
 
 const probe = document.createElement("span");
-/** The browser works out styles anew for each question, and a map asks for each of a thousand regions. */
+/** Cached because each lookup recomputes styles, and the map needs one per region. */
 const asked = new Map();
 
 /** A custom property of the style sheet as the browser understands it now: "rgb(10, 102, 64)". */

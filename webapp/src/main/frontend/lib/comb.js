@@ -1,8 +1,8 @@
-// Where the cells of a honeycomb lie. Pure.
+// Layout of the hexagonal region grid. Pure.
 
 const TALL = 2 / Math.sqrt(3);
 const LARGEST = 120;
-/** Neighbours stand so far apart, and so are large enough to be hit (WCAG 2.2, 2.5.8: 24 px around each centre). */
+/** Minimum target size in pixels (WCAG 2.2, 2.5.8). */
 const SMALLEST = 24;
 
 /**

@@ -1,5 +1,5 @@
-// Describes elements and brings the page in line with the description, touching only what differs:
-// focus, selection and what a screen reader has read stay as they are.
+// Builds elements and patches the DOM. Only differences are applied, which preserves focus, selection and screen
+// reader state.
 
 const SVG = "http://www.w3.org/2000/svg";
 const DRAWN = new Set(["svg", "path", "g", "text", "tspan", "circle", "rect", "line", "polyline", "title"]);
@@ -26,7 +26,7 @@ export function show(element, ...children) {
   keepingFocus(() => align(element, wanted));
 }
 
-/** What is moved to another place among its siblings loses the focus, and the reader the place on the page. */
+/** Restores the focus, which an element loses when it is moved. */
 function keepingFocus(move) {
   const focused = document.activeElement;
   move();
@@ -63,7 +63,7 @@ function list(element, items, key, signature, describe) {
   shown.set(element, now);
 }
 
-/** So many that stand in the way of the next one are moved, rather than all that come after them. */
+/** Lookahead limit: up to this many misplaced nodes are moved instead of all their successors. */
 const IN_THE_WAY = 16;
 
 /** Makes these the children of an element, in this order. Each that is moved is styled and laid out anew. */
@@ -113,14 +113,14 @@ function update(have, want) {
     if (have.getAttribute(name) !== value) have.setAttribute(name, value);
   }
   for (const { name } of [...have.attributes]) {
-    // Whether a <details> is open, and where the arrow keys stand in a list, is the reader's choice.
+    // Preserves user state: an open <details> and the roving tabindex.
     if (!want.hasAttribute(name) && name !== "open" && name !== "tabindex") have.removeAttribute(name);
   }
-  // What others draw into, such as a chart, is theirs.
+  // Leaves content owned by other code, such as a chart, untouched.
   if (!want.hasAttribute("data-foreign")) align(have, want);
 }
 
-/** Calls back with the element that matches the selector, whenever it or something inside it is meant by the event. */
+/** Adds a delegated event listener. The callback receives the element that matches the selector. */
 export function on(type, selector, heard, root = document) {
   root.addEventListener(type, (event) => {
     const target = event.target.closest?.(selector);

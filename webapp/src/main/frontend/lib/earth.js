@@ -15,7 +15,7 @@ export function project([longitude, latitude]) {
   ];
 }
 
-/** The way back, by Newton's method. */
+/** Inverts the projection by Newton's method. */
 export function unproject([x, y]) {
   let t = -y / A1;
   for (let i = 0; i < 12; i++) {

@@ -1,4 +1,4 @@
-// What the live state says about regions and the links between them. Pure.
+// Derives region summaries, replication links and filter results from the live state. Pure.
 
 import { clusterLook, diagnosisLook, nodeLook, SEVERITY, worst } from "./words.js";
 
@@ -6,10 +6,10 @@ const EMPTY = { word: "Empty", icon: "empty", tone: "idle" };
 const HEALTHY = { word: "Healthy", icon: "healthy", tone: "good" };
 const CALM = new Set(["good", "primary"]);
 
-/** As people count: node-2 stands before node-10. */
+/** Natural sort order: node-2 comes before node-10. */
 export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
-/** Every region with the nodes that stand there and the look of the worst of them; the worst region first. */
+/** Returns each region with its nodes and their worst status, worst region first. */
 export function regionsOf(state) {
   const nodes = new Map(state.regions.map(({ code }) => [code, []]));
   for (const cluster of state.clusters) {
@@ -23,13 +23,13 @@ function summary(region, nodes) {
   return { region, nodes, look, simulated: simulatedAt(nodes.map(({ node }) => node)) };
 }
 
-/** Of a primary that is up it matters little where its clients cannot write. */
+/** A running primary still counts as unhealthy if clients cannot write. */
 function lookThere({ node, cluster }) {
   const own = nodeLook(node.state);
   return own.tone === "primary" ? worst([own, diagnosisLook(cluster.diagnosis.kind)]) : own;
 }
 
-/** What is simulated at these nodes, each once. */
+/** Returns the distinct faults simulated on these nodes. */
 const simulatedAt = (nodes) => [...new Set(nodes.map(({ simulated }) => simulated).filter(Boolean))];
 
 const calm = (look) => (CALM.has(look.tone) ? HEALTHY : look);
@@ -44,7 +44,7 @@ export const clustersOf = (state) =>
     .sort((a, b) => a.rank - b.rank || byName(a.cluster.name, b.cluster.name))
     .map(({ cluster }) => cluster);
 
-/** What replicates from one region to another: a link for each pair, with the look of the worst standby on it. */
+/** Returns one replication link per region pair, with the status of its worst standby. */
 export function linksOf(clusters) {
   const links = new Map();
   for (const cluster of clusters) {
@@ -62,15 +62,15 @@ export function linksOf(clusters) {
   return [...links.values()].map(({ from, to, looks, clusters: names, nodes }) => ({ from, to, look: worst(looks), clusters: [...names], simulated: simulatedAt(nodes) }));
 }
 
-/** What a reader wants to see: { text, state, cluster, domain, tag }, each empty for "all". */
+/** Filter names. An empty value matches everything. */
 export const FILTERS = ["text", "state", "cluster", "domain", "tag"];
 
 /** Every tag of a region or a cluster, each once. */
 export const tagsOf = ({ regions, clusters }) => [...new Set([...regions, ...clusters].flatMap(({ tags = [] }) => tags))].sort();
 
 /**
- * What of the fleet matches: regions by themselves or by what stands there, clusters by their nodes' places as well. A tag
- * of a region is so one of all that stands there, and a tag of a cluster one of every region in which it has a node.
+ * Filters regions and clusters. A region also matches through its clusters, and a cluster through its nodes' regions.
+ * This includes tags.
  */
 export function matching(regions, clusters, filter) {
   const text = (filter.text ?? "").trim().toLowerCase();
@@ -93,7 +93,7 @@ export function matching(regions, clusters, filter) {
   };
 }
 
-/** What is known of these regions and clusters alone. */
+/** Restricts the state to these regions and clusters. */
 export function within({ regions, clusters }, state) {
   const streams = new Set([...regions.map(({ region }) => `region:${region.code}`), ...clusters.map(({ name }) => `cluster:${name}`)]);
   return {
@@ -105,10 +105,10 @@ export function within({ regions, clusters }, state) {
   };
 }
 
-/** The states one can ask for: a name in the address, a word for people, the tones that belong to it. */
+/** State filters: URL value, label and matching tones. */
 export const STATES = [
   ["failed", "Failed", ["failed"]],
-  ["doubt", "In doubt", ["warning", "unknown", "stale"]],
+  ["doubt", "Needs attention", ["warning", "unknown", "stale"]],
   ["healthy", "Healthy", ["good", "primary"]],
   ["empty", "Empty", ["idle"]],
 ];

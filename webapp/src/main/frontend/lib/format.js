@@ -1,4 +1,4 @@
-// Numbers and times as people read them.
+// Formats numbers and times for display.
 
 import { h } from "./dom.js";
 import { setting } from "./settings.js";
@@ -28,10 +28,7 @@ export function duration(ms) {
   return hours < 48 ? both(hours, "h", minutes % 60, "min") : both(Math.floor(hours / 24), "d", hours % 24, "h");
 }
 
-/**
- * Steps of an axis of durations: 6 h and not 5 h 33 min, which its room would cut to another figure. None is half of a unit,
- * and a chart is too low for more than three of them.
- */
+/** Tick intervals for duration axes. Whole units keep labels short enough to avoid clipping. */
 export const ROUND_MS = [
   ...[0.1, 0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500],
   ...[1, 2, 5, 10, 20, 60, 120, 300, 600, 1_200, 3_600, 7_200, 10_800, 21_600, 43_200].map((seconds) => seconds * 1000),
@@ -40,7 +37,7 @@ export const ROUND_MS = [
 
 const both = (many, unit, rest, smaller) => `${many} ${unit}${rest === 0 ? "" : ` ${rest} ${smaller}`}`;
 
-/** From here on nobody reads milliseconds. */
+/** Durations from this length on use larger units. */
 const MANY_MS = 10_000;
 
 /** Whole milliseconds, for the phases of an incident: 143 ms, 2 480 ms, 12.5 s. */
@@ -61,7 +58,7 @@ export function until(at, now) {
   return left <= 0 ? "now" : `in ${duration(left < 3600 ? left * 1000 : Math.floor(left / 60) * 60_000)}`;
 }
 
-/** As a field for date and time takes a moment. */
+/** Formats a time for a datetime-local input. */
 export const field = (at) => stamp(at).slice(0, 19).replace(" ", "T");
 
 const two = (number) => String(number).padStart(2, "0");
@@ -69,8 +66,8 @@ const two = (number) => String(number).padStart(2, "0");
 const inUtc = () => setting("zone") === "utc";
 
 /**
- * The parts of a moment where the reader is, or in UTC when the reader prefers that. They are read, not shifted: by an
- * offset that changes that night a shifted date would be an hour off.
+ * Splits a time into parts in the preferred zone. Shifting by an offset would be wrong around daylight saving
+ * changes.
  */
 function parts(at) {
   const date = new Date(at);
@@ -101,9 +98,8 @@ export function moment(at, now, withMillis = false) {
 }
 
 /**
- * Day and time in full, the same whenever it is read: 2026-11-24 03:14:07, with "UTC" for who prefers that.
- *
- * @param exact with milliseconds, and how far the reader's clock is from UTC: 2026-11-24 03:14:07.123 +01:00
+ * Formats a full timestamp in the preferred zone: 2026-11-24 03:14:07.
+ * @param exact adds milliseconds and the UTC offset: 2026-11-24 03:14:07.123 +01:00
  */
 export function stamp(at, exact = false) {
   const zone = inUtc() ? " UTC" : exact ? ` ${offset(new Date(at))}` : "";
@@ -115,20 +111,20 @@ function offset(date) {
   return `${minutes < 0 ? "-" : "+"}${two(Math.floor(Math.abs(minutes) / 60))}:${two(Math.abs(minutes) % 60)}`;
 }
 
-/** What {@link moment} goes by beside the moment: another one when the reader's zone or the day changes. */
+/** Cache key for {@link moment}. It changes with the time zone and the date. */
 export const calendar = (now) => `${setting("zone")} ${dayOf(parts(now))}`;
 
-/** A moment as an element: where the reader is, with UTC at hand. */
+/** Renders a time in the preferred zone, with UTC as its tooltip. */
 export const time = (at, now, withMillis = false) =>
   h("time", { datetime: at, title: utc(at) }, moment(at, now, withMillis));
 
 /** 2026-11-24 03:14:07.123 UTC */
 export const utc = (at) => new Date(at).toISOString().replace("T", " ").replace("Z", " UTC");
 
-/** How long ago something was, growing by itself: see {@link age}. */
+/** Renders a relative time that {@link age} keeps current. */
 export const since = (at, now) => h("time", { "data-ago": at ?? "", datetime: at, title: at ? utc(at) : null }, ago(at, now));
 
-/** Lets every {@link since} on the page grow. */
+/** Refreshes every {@link since} element on the page. */
 export function age(now) {
   for (const element of document.querySelectorAll("[data-ago]")) {
     const text = ago(element.dataset.ago, now);
@@ -143,5 +139,5 @@ function short(value, whole = false) {
   return value.toFixed(1);
 }
 
-/** A reason comes with or without its full stop; something is to follow it. */
+/** Appends a period unless the text already ends a sentence. */
 export const ended = (reason) => (/[.!?]$/.test(reason) ? reason : `${reason}.`);

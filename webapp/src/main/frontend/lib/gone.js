@@ -1,8 +1,8 @@
-// Incidents that ended behind many newer ones: they are no longer told live, so what became of them is asked.
+// Fetches the outcome of incidents that dropped out of the live state while the page showed them as active.
 
 import { running } from "./incidents.js";
 
-/** After a question that was not answered. */
+/** Retry delay after a failed request. */
 const AGAIN_MS = 5_000;
 
 export class Gone {
@@ -11,8 +11,9 @@ export class Gone {
   #asked = new Set();
 
   /**
-   * @param ask asks REST
-   * @param learnt takes an incident as it is by now
+   * Creates the loader.
+   * @param ask the REST client
+   * @param learnt receives the updated incident
    */
   constructor(ask, learnt) {
     this.#ask = ask;
@@ -20,10 +21,9 @@ export class Gone {
   }
 
   /**
-   * Asks of each once.
-   *
-   * @param shown the incidents of the page
-   * @param live those that are told live
+   * Fetches each missing incident once.
+   * @param shown the incidents on the page
+   * @param live the incidents in the live state
    */
   look(shown, live) {
     const told = new Set(live.map(({ id }) => id));

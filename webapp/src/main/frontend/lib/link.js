@@ -1,16 +1,16 @@
-// The WebSocket: opens it, opens it again when it ends, and asks for what was missed meanwhile.
+// WebSocket client. Reconnects with backoff and requests missed messages.
 
 import { ask, path } from "./links.js";
 
-/** The subprotocol that asks for what the server deflated once for all browsers: that comes in binary frames. */
+/** Subprotocol for binary frames that the server compresses once for all clients. */
 const PACKED = "failover.packed.v1";
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 8_000;
-/** The server speaks every second: after this long without a word the connection is dead. */
+/** The server sends a message every second. After this timeout the connection counts as dead. */
 const SILENCE_MS = 6_000;
-/** A socket that has said nothing for so long since it was opened hangs in its handshake. */
+/** Timeout for the first message on a new socket. */
 const HANDSHAKE_MS = 10_000;
-/** And for so long when the network or the reader is back: it may be of a network that is gone. */
+/** Shorter timeout after the browser comes online or the tab becomes visible: the network may have changed. */
 const SOON_MS = 3_000;
 
 export class Link {
@@ -18,7 +18,7 @@ export class Link {
   #attempt = 0;
   #openedAt = 0;
   #lastWord = performance.now();
-  /** What came before is heard before. */
+  /** Keeps messages in order while they are decompressed. */
   #hearing = Promise.resolve();
   #seen = () => null;
   #heard = () => {};
@@ -27,8 +27,9 @@ export class Link {
   status = "connecting";
 
   /**
-   * @param seen tells { epoch, seq } of what is known, or null
-   * @param heard takes every message
+   * Connects.
+   * @param seen returns the last known { epoch, seq }, or null
+   * @param heard receives every message
    */
   constructor(seen, heard) {
     this.#seen = seen;
@@ -39,7 +40,7 @@ export class Link {
     this.#open();
   }
 
-  /** How long ago, in ms, the server last said anything. */
+  /** Returns the ms since the last message. */
   age() {
     return performance.now() - this.#lastWord;
   }
@@ -71,7 +72,7 @@ export class Link {
       // One message, or several of about the same moment.
       messages = [JSON.parse(typeof data === "string" ? data : await unpacked(data))].flat();
     } catch (broken) {
-      console.error("What the server pushed cannot be read; connecting again", broken);
+      console.error("Cannot parse a live update; reconnecting", broken);
       this.#end(socket);
       return;
     }
@@ -101,7 +102,7 @@ export class Link {
     if (this.#socket && this.#silence() > (this.status === "live" ? SILENCE_MS : HANDSHAKE_MS)) this.#end(this.#socket);
   }
 
-  /** How long, in ms, this socket has said nothing. */
+  /** Returns the ms that this socket has been idle. */
   #silence() {
     return performance.now() - Math.max(this.#openedAt, this.#lastWord);
   }
@@ -115,7 +116,10 @@ export class Link {
 /** A promise of the text in an ArrayBuffer of deflated UTF-8 (RFC 1951, no header). */
 export const unpacked = (bytes) => new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"))).text();
 
-/** A refused handshake does not say why: ask. The sign-in page says it, and leads back here. */
+/**
+ * Redirects to the sign-in page if the session has ended. A rejected handshake gives no reason, so this checks over
+ * REST.
+ */
 async function leaveIfSignedOut() {
   try {
     await ask("/status", { method: "HEAD" });

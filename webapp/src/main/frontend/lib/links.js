@@ -1,4 +1,4 @@
-// The address of everything that has a page; each can be sent to a colleague.
+// Page URLs and the REST client.
 
 import { asOf, kept } from "./past.js";
 
@@ -6,7 +6,7 @@ const base = () => document.documentElement.dataset.root ?? "";
 
 export const clusterPath = (name) => kept(`${base()}/clusters/${encodeURIComponent(name)}`);
 export const regionPath = (code) => kept(`${base()}/regions/${encodeURIComponent(code)}`);
-/** The overview of all that has this tag. */
+/** Returns the URL of the overview filtered by a tag. */
 export function tagPath(tag) {
   const asked = new URLSearchParams({ tag });
   const past = asOf();
@@ -15,10 +15,10 @@ export function tagPath(tag) {
 }
 export const incidentPath = (id) => `${base()}/incidents/${encodeURIComponent(id)}`;
 export const path = (rest) => `${base()}${rest}`;
-/** What this page is about: the last part of its address. */
+/** Returns the last path segment, which names the page's resource. */
 export const subject = () => decodeURIComponent(location.pathname.split("/").at(-1));
 
-/** Asks REST; fails with what its problem document says, or with the status 0 when no answer comes. */
+/** Calls the REST API. Rejects with the problem details, or with status 0 if there is no response. */
 export async function ask(rest, options = {}) {
   const answer = await arrived(fetch(`${base()}/api/v1${rest}`, {
     ...options,
@@ -30,12 +30,12 @@ export async function ask(rest, options = {}) {
 }
 
 const arrived = (answer) => answer.catch(() => {
-  throw new Refused(0, { detail: "No answer came from the program." });
+  throw new Refused(0, { detail: "Failover Dashboard did not respond." });
 });
 
 export class Refused extends Error {
   constructor(status, problem) {
-    super(problem.detail ?? `The program answered with ${status}.`);
+    super(problem.detail ?? `The request failed with HTTP status ${status}.`);
     this.status = status;
     this.errors = problem.errors ?? [];
   }

@@ -1,10 +1,9 @@
-// Which nodes of a cluster somebody can help, and with what. Pure.
+// Node predicates used to offer actions. Pure.
 
-/** An operator works on it, or did and forgot to say that it is done. */
 export const maintained = ({ state }) => state === "MAINTENANCE";
 
-/** Its server does not answer: somebody has to start it. One that runs is kept from being promoted by something else. */
+/** Returns whether the server is down and must be started. */
 export const stopped = ({ state }) => state === "DOWN";
 
-/** The node that a dialog on maintenance is about: the one that was named, else one that is to be given back. */
+/** Preselects a node for the maintenance dialog: the named one, or else one that is in maintenance. */
 export const toMaintain = ({ nodes }, named) => nodes.find(({ name }) => name === named) ?? nodes.find(maintained) ?? nodes[0];

@@ -1,6 +1,6 @@
-// When a chart takes a sample of what the page knows: only of what was told since the last one. Pure.
+// Decides when live charts take a sample. Pure.
 
-/** After so long without a sample something was missed. */
+/** A longer interval between samples counts as a gap. */
 const GAP_MS = 3_000;
 
 export class Pace {
@@ -10,13 +10,12 @@ export class Pace {
   #missed = false;
 
   /**
-   * At most once a second, whatever the pace of the changes, and never back: a message that was late takes the server's
-   * clock with it. After a gap the first word is no sample yet: numbers may still be those from before it.
-   *
-   * @param state another object after every message
-   * @param now in ms, by the server: what is told again after a gap has the time at which it was new
-   * @param here in ms, by the clock of this browser, which tells how long nothing came
-   * @returns null when there is nothing to take; otherwise { missed }: whether samples before this one are missing
+   * Allows at most one sample per second, in time order. The first message after a gap is skipped because its values
+   * may be stale.
+   * @param state a new object after every message
+   * @param now server time in ms; replayed messages carry their original time
+   * @param here browser time in ms, used to detect gaps
+   * @returns null if no sample is due; otherwise { missed }, which says whether earlier samples are missing
    */
   due(state, now, here) {
     const second = Math.floor(now / 1000);

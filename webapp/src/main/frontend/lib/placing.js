@@ -1,35 +1,36 @@
-// An order from the press of its button to its end.
+// Submits an operation and tracks it to completion.
 
-/** Said of the order itself. Other refusals come before anybody has looked at it, and tell nothing of one sent earlier. */
+/** Statuses that reject the operation itself. Other errors say nothing about an earlier attempt. */
 const ABOUT_THE_ORDER = new Set([400, 404, 409]);
 const UNDER_WAY = new Set(["AWAITS_APPROVAL", "WAITING", "RUNNING"]);
-/** Steps follow each other quickly. */
+/** Polling interval. */
 const STEP_MS = 400;
 
-/** Whether more will come of an order; null is none. */
+/** Returns whether an operation exists and has not finished. */
 const underWay = (operation) => UNDER_WAY.has(operation?.state);
 
-/** No answer at all has the status 0. */
+/** Status 0 means that there was no response. */
 const lost = ({ status = 0 }) => status === 0 || status >= 500;
 
-/** One order: however often it is sent, it is carried out once. */
+/** One idempotent request: retries execute it at most once. */
 export class Placing {
   #ask;
   #cluster;
   #kind;
-  /** What was sent and not answered, with its key. */
+  /** The unanswered request and its idempotency key. */
   #sent = null;
   #followed = false;
-  /** As the program tells it; null before it was taken. */
+  /** The operation as reported by the server; null until it is accepted. */
   operation = null;
-  /** Why it was not taken, or why that is unknown; later why nothing is told of it. */
+  /** The last submission or polling error. */
   refusal = null;
-  /** Whether an answer was lost: the order may be under way. */
+  /** Whether a response was lost, so that the operation may be running. */
   unknown = false;
 
   /**
-   * @param ask asks REST
-   * @param cluster its name
+   * Creates a request.
+   * @param ask the REST client
+   * @param cluster the cluster name
    * @param kind "switchover", "failover", "adopt" or "commit-alone"
    */
   constructor(ask, cluster, kind) {
@@ -38,12 +39,12 @@ export class Placing {
     this.#kind = kind;
   }
 
-  /** Whether it has to stay as it is: it was sent, and what came of it is not known yet. */
+  /** Whether the request was sent and its result is unknown. It must not be edited then. */
   get pending() {
     return this.#sent !== null;
   }
 
-  /** Whether there is no room for another one. */
+  /** Whether the request is pending or its operation is running. */
   get underWay() {
     return this.pending || underWay(this.operation);
   }
@@ -56,7 +57,7 @@ export class Placing {
     });
   }
 
-  /** Sends it for good; what was not answered is sent again as it was, whatever is given. */
+  /** Submits the request. An unanswered request is resent unchanged and the argument is ignored. */
   async place(order) {
     this.#sent ??= { order, key: crypto.randomUUID?.() ?? String(Math.random()) };
     this.refusal = null;
@@ -71,14 +72,14 @@ export class Placing {
     if (!this.unknown) this.#sent = null;
   }
 
-  /** Takes up what somebody ordered already, maybe here before the page was loaded again: nobody shall order it twice. */
+  /** Attaches to an operation already in progress, so that a page reload does not lead to a duplicate. */
   async find() {
     const { items } = await this.#ask("/operations?limit=50").catch(() => ({ items: [] }));
     if (this.pending || this.operation) return;
     this.operation = items.find((each) => each.cluster === this.#cluster && each.kind === this.#kind.toUpperCase().replace("-", "_") && underWay(each)) ?? null;
   }
 
-  /** Asks how it goes on, as long as somebody watches and there is more to come. */
+  /** Polls the operation while it is displayed and unfinished. */
   async follow(watched, changed) {
     if (this.#followed) return;
     this.#followed = true;
@@ -88,7 +89,7 @@ export class Placing {
         this.operation = await this.#ask(`/operations/${this.operation.id}`);
         this.refusal = null;
       } catch (refusal) {
-        // The program may be busy with what was ordered: the order stands, keep looking.
+        // The server may be busy with the operation, so keep polling.
         this.refusal = refusal;
       }
       changed();

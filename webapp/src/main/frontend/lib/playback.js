@@ -1,8 +1,8 @@
-// A stretch of the past as GET /clusters/NAME/playback answers it, to be played: what stood at a moment of it. Pure.
+// Reconstructs cluster state from a GET /clusters/NAME/playback response. Pure.
 
 export const SPEEDS = [1, 5, 20, 60];
 
-/** A number tells of what is at most so much later, or as long as its step is: then nobody was watching. */
+/** A sample is valid for this long, or for its step if that is longer. */
 const STALE_MS = 15_000;
 
 /** The last of a list that is sorted by time at or before a moment; undefined when there is none. */
@@ -32,10 +32,10 @@ export function stateAt({ frames, numbers }, ms) {
   return { ...frame.cluster, nodes };
 }
 
-/** Where playing has come to after some time at a speed; never beyond the end. */
+/** Advances the playback position, up to the end. */
 export const advanced = (ms, elapsed, speed, end) => Math.min(end, ms + elapsed * speed);
 
-/** What charts begin with, in the shape of GET /clusters/NAME/samples. */
+/** Converts playback data to the format of GET /clusters/NAME/samples. */
 export function samplesOf({ frames, numbers }) {
   const names = new Map(frames.flatMap(({ cluster }) => cluster.nodes.map(({ id, name }) => [id, name])));
   const times = [...new Set(numbers.flatMap(({ points }) => points.map(({ at }) => at)))].sort();

@@ -1,20 +1,20 @@
-// Which stretch of time charts show, as it stands in the address, and what they are made of. Pure.
+// Chart time ranges, their URL parameters, and chart data conversion. Pure.
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
-/** Stretches that end now, with their words. */
+/** Relative ranges: label and length. */
 export const RANGES = { hour: ["Hour", HOUR_MS], day: ["Day", DAY_MS], week: ["Week", 7 * DAY_MS], month: ["Month", 30 * DAY_MS] };
 
-/** A chart of raw samples has one a second; what is nearer shows nothing. */
+/** Zoom limit. Raw samples are one second apart. */
 const SHORTEST_MS = 60_000;
 const LONGEST_MS = 3_660 * DAY_MS;
 
-/** @returns { name, from, to } in ms, name being null for a fixed stretch; null where the address names none */
+/** @returns { name, from, to } in ms, with a null name for an absolute range; null if the URL has no range */
 export function asked(search, now) {
   const address = new URLSearchParams(search);
   const [from, to] = [Date.parse(address.get("from")), Date.parse(address.get("to"))];
-  // What is too long loses its beginning: most people look for what was last.
+  // An oversized range keeps its most recent part.
   if (from < to) return within({ from: Math.max(from, to - LONGEST_MS), to });
   const name = address.get("range");
   return Object.hasOwn(RANGES, name ?? "") ? named(name, now) : null;
@@ -22,7 +22,7 @@ export function asked(search, now) {
 
 export const named = (name, now) => ({ name, from: now - RANGES[name][1], to: now });
 
-/** The address with another stretch; null for none. */
+/** Returns the query string with the given range; null removes it. */
 export function written(search, range) {
   const address = new URLSearchParams(search);
   for (const key of ["range", "from", "to"]) address.delete(key);
@@ -37,13 +37,13 @@ const within = ({ from, to }) => {
   return length === to - from ? { name: null, from, to } : { name: null, from: middle - length / 2, to: middle + length / 2 };
 };
 
-/** So many times as long around the same middle, and never beyond now. */
+/** Scales a range around its center, without extending into the future. */
 export function zoomed({ from, to }, times, now) {
   const next = within({ from: (from + to) / 2 - ((to - from) * times) / 2, to: (from + to) / 2 + ((to - from) * times) / 2 });
   return shifted(next, 0, now);
 }
 
-/** By a share of its length, to the left when that is negative; never beyond now. */
+/** Shifts a range by a fraction of its length, without extending into the future. */
 export function shifted({ from, to }, share, now) {
   const by = Math.min((to - from) * share, now - to);
   return { name: null, from: from + by, to: to + by };

@@ -1,11 +1,12 @@
-// What the reader may do: only to show what would be refused less often; the server decides.
+// Permission checks used only to hide controls. The server enforces access.
 
 import { asOf } from "./past.js";
 
 /**
- * @param grants of the reader, such as "viewer operator:orders"
- * @param roles any of which is enough
- * @param cluster which one it is about; none for what concerns the whole installation
+ * Returns whether the user has one of the roles.
+ * @param grants the user's permissions, such as "viewer operator:orders"
+ * @param roles the accepted roles
+ * @param cluster the cluster name; omit it for the entire installation
  */
 export function holdsAny(grants, roles, cluster) {
   return grants
@@ -16,11 +17,11 @@ export function holdsAny(grants, roles, cluster) {
 
 const mine = () => document.documentElement.dataset.grants ?? "";
 
-/** Switchovers, pauses, simulations, ...: nothing of it in the past. */
+/** Returns whether the user may run operations. Historical views are read-only. */
 export const mayAct = (cluster) => !asOf() && holdsAny(mine(), ["operator", "admin"], cluster);
-/** Whether one may act on any cluster at all. */
+/** Returns whether the user may run operations on any cluster. */
 export const mayActSomewhere = () => !asOf() && mine().split(" ").some((grant) => ["operator", "admin"].includes(grant.split(":")[0]));
-/** Whether nothing is hidden: who sees some clusters only is refused what is told of all, and that is recorded. */
+/** Returns whether the user can see all clusters. Fleet-wide requests from other users are denied and audited. */
 export const seesAll = () => holdsAny(mine(), ["viewer", "operator", "admin"]);
-/** What is watched, and how. */
+/** Returns whether the user may edit the inventory. */
 export const mayChange = (cluster) => !asOf() && holdsAny(mine(), ["admin"], cluster);

@@ -1,8 +1,8 @@
-// What charts show, a sample a second: from the server what was before, then what the page sees. Pure.
+// Sample buffer for live charts: one sample per second, backfilled from the server. Pure.
 
-/** As many seconds as are kept: ten minutes. */
+/** Retention in seconds. */
 export const KEPT = 600;
-/** Samples that are nearer to each other, in seconds, tell of the same moment. */
+/** Samples closer than this many seconds are duplicates. */
 const SAME_S = 0.75;
 const STEPS = 3;
 
@@ -12,7 +12,10 @@ export class Samples {
   /** Of each node its values, one for each time; null where there is none. */
   series = new Map();
 
-  /** Time only goes on. @param values by node: { lagBytes, lagMs, roundTripMs, position } */
+  /**
+   * Appends a sample unless it is out of order.
+   * @param values by node: { lagBytes, lagMs, roundTripMs, position }
+   */
   add(seconds, values) {
     if (seconds <= this.times.at(-1)) return;
     this.times.push(seconds);
@@ -26,7 +29,10 @@ export class Samples {
     for (const list of this.series.values()) list.shift();
   }
 
-  /** Puts what the server had kept where nothing was seen here; @param kept as GET /clusters/NAME/samples answers. */
+  /**
+   * Backfills gaps.
+   * @param kept a GET /clusters/NAME/samples response
+   */
   fill(kept) {
     const last = this.times.at(-1) ?? Infinity;
     const missed = kept.times
@@ -55,13 +61,13 @@ export class Samples {
     return columns;
   }
 
-  /** So many seconds from one sample to the next are no gap: a few of the usual steps, which are longer in the past. */
+  /** Returns the longest interval that is not a gap: a multiple of the median step. */
   #longest() {
     const steps = this.times.slice(1).map((seconds, at) => seconds - this.times[at]).sort((a, b) => a - b);
     return STEPS * Math.max(1, steps[steps.length >> 1] ?? 1);
   }
 
-  /** Of each of the names one field over time. */
+  /** Returns one field's time series for each node. */
   field(names, field) {
     return names.map((name) => (this.series.get(name) ?? []).map((value) => value?.[field] ?? null));
   }

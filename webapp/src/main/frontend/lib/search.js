@@ -1,12 +1,11 @@
-// Which of many named things somebody means. Pure.
+// Ranks search results. Pure.
 
 const MOST = 12;
 
 /**
- * The best matches of all words of a query, the best first: a name that begins so, then a word of it that does, then
- * any part, then a tag or what is told of it.
- *
- * @returns [{ item, rank }], at most a dozen
+ * Finds items that match every query word. Ranking: name prefix, word prefix, substring, kind, then tag or
+ * description.
+ * @returns [{ item, rank }], at most 12
  */
 export function find(items, query) {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);

@@ -1,4 +1,4 @@
-// What a reader prefers; kept in this browser only.
+// User preferences, saved in this browser only.
 
 const DEFAULTS = { theme: "system", zone: "local", keys: "on" };
 const PREFIX = "failover.";

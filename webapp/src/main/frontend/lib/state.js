@@ -1,15 +1,15 @@
-// What the page knows, and how a pushed message changes it.
+// Live page state and the reducer that applies WebSocket messages to it.
 
 import { remembered } from "./incidents.js";
 
 const EVENTS = 60;
-/** And all that have not ended. */
+/** Active incidents are kept beyond this limit. */
 const INCIDENTS = 20;
 
-/** Who signed in stands in the audit: here it would hide what happened to clusters. */
+/** Session events appear only in the audit log. Here they would crowd out cluster events. */
 const told = ({ type }) => !type.startsWith("access.session.");
 
-/** What a node has no number for is left out of a message. */
+/** Messages omit metrics that have no value. */
 const NO_NUMBERS = { position: null, replayed: null, sent: null, written: null, flushed: null, lag_bytes: null, lag_ms: null, round_trip_ms: null, last_answer_at: null };
 const NOTHING_SEEN = { sees: [] };
 
@@ -37,7 +37,7 @@ export function after(state, message) {
     case "snapshot": {
       const { epoch, seq, observer, observers, clusters, regions, incidents, events, degraded, simulations = [], hands_off: handsOff = [], parts = 0 } = message;
       const whole = { epoch, seq, observer, observers: observers.map((one) => heard(one, message.at)), clusters, regions, incidents, events: events.filter(told), degraded, simulations, hands_off: handsOff, loaded: true };
-      // What is known stays shown until all of it has come; who is cut off meanwhile asks for it again.
+      // Keeps the old state until all parts arrive, so that a reconnect requests the snapshot again.
       return parts > 0 ? { ...state, arriving: { whole, parts } } : whole;
     }
     case "part":
@@ -79,7 +79,7 @@ function replaced(list, item) {
   return at < 0 ? [...list, item] : instead(list, at, item);
 }
 
-/** Only clusters of which a node's numbers are told are made anew. */
+/** Copies only the clusters whose node metrics changed. */
 function renumbered(clusters, nodes) {
   const told = new Map(nodes.map((node) => [node.id, node]));
   return clusters.map((cluster) => {
@@ -88,7 +88,7 @@ function renumbered(clusters, nodes) {
   });
 }
 
-/** An observer is told again only when something else of it changes: its age is one at that moment. */
+/** Converts an instance's age to a timestamp, because the server does not resend it as it ages. */
 const heard = (observer, at) => ({ ...observer, heard_at: new Date(Date.parse(at) - observer.age_ms).toISOString() });
 
 const observerCalled = (state, name) => state.observers.find((one) => one.name === name);

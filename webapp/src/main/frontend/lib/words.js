@@ -1,5 +1,5 @@
-// What people read for each state: a word, an icon and a tone. Red ("failed") means failure only;
-// unknown and stale have looks of their own.
+// Label, icon and tone of each state. Red ("failed") is reserved for failures; unknown and stale have their own
+// tones.
 
 import { duration } from "./format.js";
 import { actsIn, running, waits } from "./incidents.js";
@@ -9,7 +9,7 @@ const NODE = {
   STREAMING: ["Streaming", "streaming", "good"],
   LAGGING: ["Lagging", "lagging", "warning"],
   DISCONNECTED: ["Disconnected", "disconnected", "warning"],
-  STRAY: ["Second writer", "warning", "failed"],
+  STRAY: ["Unexpected primary", "warning", "failed"],
   FENCED: ["Fenced", "fenced", "warning"],
   STARTING: ["Starting", "starting", "warning"],
   REJECTING: ["Rejecting", "rejecting", "warning"],
@@ -25,37 +25,37 @@ const DIAGNOSIS = {
   DEGRADED: ["Degraded", "warning", "warning"],
   COMMITS_STALLED: ["Commits stalled", "rejecting", "failed"],
   WRITES_STALLED: ["Writes stalled", "rejecting", "failed"],
-  PRIMARY_SUSPECTED: ["Primary suspected", "unknown", "warning"],
+  PRIMARY_SUSPECTED: ["Primary failure suspected", "unknown", "warning"],
   PRIMARY_UNREACHABLE: ["Primary unreachable", "disconnected", "warning"],
-  PRIMARY_REJECTING: ["Primary rejecting", "rejecting", "warning"],
-  PRIMARY_DEAD: ["Primary dead", "down", "failed"],
+  PRIMARY_REJECTING: ["Primary rejects connections", "rejecting", "warning"],
+  PRIMARY_DEAD: ["Primary down", "down", "failed"],
   NO_PRIMARY: ["No primary", "down", "failed"],
-  FOLLOWING: ["Follows a server outside", "streaming", "good"],
+  FOLLOWING: ["Standby cluster", "streaming", "good"],
   TWO_PRIMARIES: ["Two primaries", "down", "failed"],
   UNKNOWN: ["Unknown", "unknown", "unknown"],
 };
 
 const INCIDENT = {
-  RUNNING: ["Running", "warning", "failed"],
+  RUNNING: ["Active", "warning", "failed"],
   RESOLVED: ["Resolved", "healthy", "good"],
   RECOVERED: ["Recovered", "healthy", "good"],
-  BLOCKED: ["Needs an operator", "rejecting", "failed"],
-  RESTORED: ["Given up", "warning", "warning"],
+  BLOCKED: ["Action required", "rejecting", "failed"],
+  RESTORED: ["Aborted", "warning", "warning"],
   CLOSED: ["Cluster deleted", "empty", "idle"],
 };
 
 const PHASE = {
   SUSPECTED: "Suspected",
   CONFIRMED: "Confirmed",
-  ORDERED: "Ordered",
-  QUIESCED: "Writers taken away",
+  ORDERED: "Requested",
+  QUIESCED: "Writes stopped",
   NOT_FENCED: "Not fenced",
   AWAITING_STANDBY: "Awaiting a standby",
   RESTORED: "Restored",
   FENCED: "Fenced",
   PROMOTED: "Promoted",
   WRITABLE: "Writable",
-  PUBLISHED: "Published",
+  PUBLISHED: "Routing updated",
   STREAMING_AGAIN: "Streaming again",
   REJOINED: "Rejoined",
   RECOVERED: "Recovered",
@@ -73,7 +73,7 @@ export function ahead(incident) {
   return (reached.has("ORDERED") ? SWITCHOVER : FAILOVER).filter((phase) => !reached.has(phase));
 }
 
-/** Tones, the one that people must see first first. */
+/** Tones, most urgent first. */
 export const SEVERITY = ["failed", "unknown", "stale", "warning", "idle", "primary", "good"];
 
 const look = (table, key) => {
@@ -84,12 +84,12 @@ const look = (table, key) => {
 export const nodeLook = (state) => look(NODE, state);
 export const diagnosisLook = (kind) => look(DIAGNOSIS, kind);
 
-/** Nothing is done about such a cluster by itself. */
+/** No automatic actions run on a paused cluster. */
 export const PAUSED = { word: "Paused", icon: "pause", tone: "warning" };
-const LATE = { word: "Standbys lag", icon: "lagging", tone: "warning" };
+const LATE = { word: "Standbys lagging", icon: "lagging", tone: "warning" };
 const NOT_READY = { word: "Cannot fail over", icon: "warning", tone: "warning" };
 
-/** Healthy is a cluster that could lose its primary now; as long as nobody knows that, one that does well. */
+/** Returns a cluster's status. "Healthy" also requires failover readiness, once that is known. */
 export function clusterLook({ diagnosis, paused, readiness, primary, nodes = [] }) {
   const seen = diagnosisLook(diagnosis.kind);
   if (seen.tone !== "good" || diagnosis.kind === "FOLLOWING") return seen;
@@ -98,19 +98,19 @@ export function clusterLook({ diagnosis, paused, readiness, primary, nodes = [] 
   const standbys = nodes.filter(({ name }) => name !== primary);
   return standbys.length > 0 && standbys.every(({ state }) => state === "LAGGING") ? LATE : seen;
 }
-/** A switchover that runs is no failure, and what passes by itself needs nobody. */
+/** Returns an incident's status. A switchover is not a failure, and a temporary block needs no operator. */
 export function incidentLook(incident, now) {
   const { state, kind } = incident;
   if (kind === "SWITCHOVER" && state === "RUNNING") return { word: "Switching over", icon: "starting", tone: "primary" };
   const left = actsIn(incident, now);
-  const word = left === 0 ? "Fails over now" : `Fails over by itself in ${duration(Math.ceil(left / 1000) * 1000)}`;
+  const word = left === 0 ? "Failover starting" : `Automatic failover in ${duration(Math.ceil(left / 1000) * 1000)}`;
   if (left !== null) return { word, icon: "starting", tone: "failed" };
   return look(INCIDENT, waits(incident, now) ? "BLOCKED" : state);
 }
 
 export const phaseWord = (phase) => PHASE[phase] ?? phase;
 
-/** The look that people must see first among these. */
+/** Returns the most urgent status. */
 export const worst = (looks) =>
   looks.reduce((a, b) => (SEVERITY.indexOf(b.tone) < SEVERITY.indexOf(a.tone) ? b : a));
 

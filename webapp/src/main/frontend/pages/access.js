@@ -1,4 +1,4 @@
-// People and keys: their rights are chosen, not typed.
+// User and API key pages: replaces the permissions text field with a picker.
 
 import { start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";

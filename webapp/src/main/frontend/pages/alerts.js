@@ -1,4 +1,4 @@
-// What somebody has to know now, who was told, and who looks after it.
+// Alerts page.
 
 import { start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";

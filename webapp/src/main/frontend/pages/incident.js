@@ -1,4 +1,4 @@
-// One incident: how things stand while it runs, its phases over time, what it cost, every decision, every step.
+// Incident page: current status, phases, impact, decisions and steps.
 
 import { soon, start } from "../frame/frame.js";
 import { h, place, show } from "../lib/dom.js";
@@ -17,7 +17,7 @@ import { Player } from "../parts/player.js";
 import { Redecide } from "../parts/redecide.js";
 import { topology } from "../parts/topology.js";
 
-/** What nodes did so shortly before and after belongs to the story, too. */
+/** Cluster events within this margin of the incident are shown too. */
 const MARGIN_MS = 15_000;
 
 const id = subject();
@@ -41,7 +41,7 @@ function draw(state, now) {
   const lasting = (incident.ended_at ? Date.parse(incident.ended_at) : now) - Date.parse(incident.started_at);
   show(place("headline"), headline(incident, state.clusters));
   show(place("badges"), badge(incidentLook(incident, now)));
-  show(place("when"), h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · began ", time(incident.started_at, now, true), incident.ended_at && [" · ended ", time(incident.ended_at, now, true)]);
+  show(place("when"), h("a", { href: clusterPath(incident.cluster) }, incident.cluster), " · started ", time(incident.started_at, now, true), incident.ended_at && [" · ended ", time(incident.ended_at, now, true)]);
   show(place("acts"), acts(incident, state, now), hands(incident));
   present(running(incident) && state.clusters.find(({ name }) => name === incident.cluster), now);
   show(place("figures"), figures(incident, lasting));
@@ -51,7 +51,7 @@ function draw(state, now) {
   feed(place("events"), events.filter((event) => event.incident === id || near(event, incident)), now, true);
 }
 
-/** What is seen now, with all that can be done: phases and replay tell of earlier moments. */
+/** Renders the current cluster status and its actions. */
 function present(cluster, now) {
   place("present").hidden = !cluster;
   if (!cluster) return;
@@ -65,7 +65,7 @@ function decideAgain(incident) {
   return new Redecide(place("redecide"), incident.cluster, { from: Date.parse(incident.started_at) - MARGIN_MS, to });
 }
 
-/** Made again only when the incident has ended: nobody's place on the slider is taken away meanwhile. */
+/** Rebuilds the player only when the incident ends, to preserve the slider position. */
 function play(incident) {
   if (player?.ended === incident.ended_at) return;
   player = { ended: incident.ended_at, shown: new Player(place("player"), incident, MARGIN_MS), again: decideAgain(incident) };
@@ -77,11 +77,11 @@ const near = ({ at, incident: of }, { started_at: from, ended_at: to }) =>
 const phase = (incident, name) => incident.phases.find((each) => each.phase === name)?.elapsed_ms ?? null;
 
 const figures = (incident, lasting) => [
-  figure("RTO", "From the first suspicion to the first acknowledged write", millis(incident.rto_ms)),
-  figure("RPO", "Write-ahead log that the new primary may lack", rpo(incident)),
-  figure("Confirmed after", "From the first suspicion to the proof", millis(phase(incident, "CONFIRMED"))),
-  figure("Promoted after", "From the first suspicion until a standby was the primary", millis(phase(incident, "PROMOTED"))),
-  figure(running(incident) ? "Running for" : "Lasted", "Until every reachable standby streamed again", duration(Math.max(0, lasting))),
+  figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
+  figure("RPO", "WAL that the new primary may lack", rpo(incident)),
+  figure("Confirmed after", "Time from detection until the failure was confirmed", millis(phase(incident, "CONFIRMED"))),
+  figure("Promoted after", "Time from detection until a standby was promoted", millis(phase(incident, "PROMOTED"))),
+  figure(running(incident) ? "Running for" : "Duration", "Time until all reachable standbys were streaming", duration(Math.max(0, lasting))),
 ];
 
 const figure = (name, title, value) => h("div", { class: "counter", "data-key": name, title }, h("dt", null, name), h("dd", null, h("b", null, value)));

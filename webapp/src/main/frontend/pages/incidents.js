@@ -1,4 +1,4 @@
-// Every incident ever recorded: those that have not ended on top, then the newest first.
+// Incident list: active incidents first, then newest first.
 
 import { soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
@@ -22,7 +22,7 @@ const gone = new Gone(ask, (incident) => {
 function draw(state, now) {
   for (const incident of state.incidents) known.set(incident.id, incident);
   gone.look(known.values(), state.incidents);
-  // One that had not ended when its cluster was deleted is no longer told of as running.
+  // An incident of a deleted cluster may have no end time, but is no longer in the live state.
   const live = new Set(state.incidents.map(({ id }) => id));
   const all = urgentFirst(known.values(), now, (incident) => running(incident) && live.has(incident.id));
   const today = calendar(now);
@@ -33,8 +33,8 @@ function draw(state, now) {
 
 function rest(all) {
   if (refused) return h("p", { class: "nothing" }, refused);
-  if (loaded && all.length === 0) return h("p", { class: "nothing" }, "No incident so far. Each failover will stand here with its phases, RTO and RPO.");
-  return cursor && h("button", { type: "button", class: "button", "data-do": "older" }, "Show older ones");
+  if (loaded && all.length === 0) return h("p", { class: "nothing" }, "No incidents yet. Failovers appear here with their phases, RTO and RPO.");
+  return cursor && h("button", { type: "button", class: "button", "data-do": "older" }, "Show older incidents");
 }
 
 const row = (incident, now) =>
@@ -47,7 +47,7 @@ const row = (incident, now) =>
     h("td", { "data-label": "Primary", "data-wide": true }, change(incident)),
     h("td", { class: "number", "data-label": "RTO" }, millis(incident.rto_ms)),
     h("td", { class: "number", "data-label": "RPO" }, rpo(incident)),
-    h("td", { class: "number", "data-label": "Lasted" }, incident.ended_at ? duration(Date.parse(incident.ended_at) - Date.parse(incident.started_at)) : "running"),
+    h("td", { class: "number", "data-label": "Duration" }, incident.ended_at ? duration(Date.parse(incident.ended_at) - Date.parse(incident.started_at)) : "running"),
   );
 
 const change = ({ old_primary: from, new_primary: to }) => (to && from !== to ? `${from ?? "none"} → ${to}` : from ?? "none");
@@ -66,8 +66,8 @@ async function load() {
 }
 
 function note(clusters, complete) {
-  if (clusters.length === 0) return "No cluster is declared yet.";
-  return !complete && "There were too many incidents to count them all: choose a shorter time.";
+  if (clusters.length === 0) return "No clusters yet.";
+  return !complete && "These figures are incomplete because there were too many incidents. Choose a shorter period.";
 }
 
 async function showReliability() {

@@ -1,4 +1,4 @@
-// One move of a region: each cluster with its phase and outage, how far all is, and the ways to hold it and to go on.
+// Region operation page: progress per cluster, with pause, resume and retry controls.
 
 import { soon, start } from "../frame/frame.js";
 import { h, on, place, show } from "../lib/dom.js";
@@ -8,7 +8,7 @@ import { mayAct } from "../lib/rights.js";
 import { begun, changes, choices, members, moveBadge, moveTitle, period } from "../parts/moves.js";
 
 const id = encodeURIComponent(subject());
-/** After how many ms it is asked again while nothing is known of it. */
+/** Retry delay until the first successful load. */
 const UNKNOWN_MS = 5_000;
 
 let told = null;
@@ -23,14 +23,14 @@ function draw(state, now) {
   show(place("badges"), moveBadge(move));
   const [before, after] = begun(move);
   show(place("when"), before, time(move.ordered_at, now), after);
-  show(place("actions"), ...(mayAct() ? choices(move).map((what) => act(what, ...ACTS[what])) : []), ended && act("print", "Print", "The report of this move, on paper"), move.regions.map((code) => h("a", { class: "button", href: regionPath(code) }, `Region ${code}`)));
+  show(place("actions"), ...(mayAct() ? choices(move).map((what) => act(what, ...ACTS[what])) : []), ended && act("print", "Print", "Print this report"), move.regions.map((code) => h("a", { class: "button", href: regionPath(code) }, `Region ${code}`)));
   show(
     place("figures"),
     figure("Moved", `${told.moved} of ${move.clusters.length}`),
-    figure("Left behind", told.left),
+    figure("Not moved", told.left),
     figure(changes(told) ? "Longest outage so far" : "Longest outage", millis(told.longest_ms)),
-    figure("Last one served after", millis(told.last_writable_ms)),
-    figure(ended ? "Took" : "Running for", duration(Math.max(0, (ended ? Date.parse(move.ended_at) : now) - Date.parse(move.ordered_at)))),
+    figure("Last cluster writable after", millis(told.last_writable_ms)),
+    figure(ended ? "Duration" : "Running for", duration(Math.max(0, (ended ? Date.parse(move.ended_at) : now) - Date.parse(move.ordered_at)))),
   );
   show(place("clusters"), move.clusters.length > 0 ? members(told, state.incidents, now) : h("p", { class: "nothing" }, NONE[move.kind]));
 }
@@ -38,16 +38,16 @@ function draw(state, now) {
 const figure = (name, value) => h("div", { class: "counter", "data-key": name }, h("dt", null, name), h("dd", null, h("b", null, String(value))));
 
 const ACTS = {
-  hold: ["Hold", "Begins nothing more; what has begun is ended"],
-  "go-on": ["Go on"],
-  end: ["End", "What still waits stays where it is"],
-  "try-again": ["Try again", "Moves what was left behind, and what is back"],
+  hold: ["Pause", "Starts no new switchovers. Running switchovers finish"],
+  "go-on": ["Resume"],
+  end: ["Stop", "Queued clusters are not moved"],
+  "try-again": ["Retry", "Retries clusters that were not moved or whose primary has returned to the region"],
 };
 
-/** Said of a move without clusters. */
+/** Empty states by operation kind. */
 const NONE = {
-  EVACUATE: "No primary stood there: nothing had to move.",
-  RETURN: "Nothing has to come here: whatever had left is at home, or another order brings it there.",
+  EVACUATE: "The region had no primaries to move.",
+  RETURN: "No primaries to move. They are already back, or another operation is moving them.",
 };
 
 const act = (what, word, title) => h("button", { type: "button", class: "button strong", "data-do": what, "data-key": what, title }, word);
@@ -71,7 +71,7 @@ on("click", "[data-do=print]", () => print());
 
 start({ draw });
 
-/** Phases come live; whose turn it is, is asked. */
+/** Polls the queue state. Incident phases arrive over the WebSocket. */
 async function watch() {
   const seen = !document.hidden && !document.body.classList.contains("frozen");
   if (!told || (changes(told) && seen)) await ask(`/moves/${id}`).then(learn, refuse);

@@ -1,4 +1,4 @@
-// Where a node is declared: what it did over time.
+// Node page: metrics charts.
 
 import { moment, start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";

@@ -1,4 +1,4 @@
-// Everything at a glance: the map, all regions, all clusters, what happened.
+// Overview page: map, regions, clusters, incidents and events.
 
 import { soon, start } from "../frame/frame.js";
 import { h, on, place, show, showList } from "../lib/dom.js";
@@ -19,9 +19,9 @@ import { Honeycomb } from "../parts/honeycomb.js";
 import { watchers } from "../parts/watchers.js";
 import { wrongRegions } from "../parts/wrong-regions.js";
 
-/** So many clusters are listed at first: what is wrong stands on top anyway. */
+/** Initial number of rows. Unhealthy clusters sort first. */
 const FIRST = 50;
-/** From so many regions on the honeycomb takes the whole width. */
+/** Above this many regions, the grid uses the full width. */
 const MANY = 150;
 
 const filter = new Filter(place("filter"), soon);
@@ -45,7 +45,7 @@ on("click", "a[data-tag]", (link, event) => {
 function draw(state, now) {
   filter.offer(state);
   place("filter-wrong").hidden = filter.wrong.length === 0;
-  show(place("filter-wrong"), filter.wrong.length > 0 && `${filter.wrong.join(" ")} Choose another above, or reset the filter to see all.`);
+  show(place("filter-wrong"), filter.wrong.length > 0 && `${filter.wrong.join(" ")} Change or reset the filter.`);
   const everywhere = regionsOf(state);
   const seen = matching(everywhere, clustersOf(state), filter.value);
   const told = filter.active ? within(seen, state) : state;
@@ -71,7 +71,7 @@ const count = (some, most, word) => (some === most ? plural(most, word) : `${som
 const noRegion = (known) =>
   known > 0
     ? ["No region matches. Reset the filter to see all."]
-    : ["No region is declared yet. ", h("a", { href: path("/inventory/regions/new") }, "Declare one"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."];
+    : ["No regions yet. ", h("a", { href: path("/inventory/regions/new") }, "Add a region"), " or ", h("a", { href: path("/inventory/import") }, "import an inventory"), "."];
 
 function table(clusters, state, now) {
   const shown = all ? clusters : clusters.slice(0, FIRST);
@@ -86,10 +86,10 @@ function table(clusters, state, now) {
   );
 }
 
-/** Said where there is none to show; without it what is said of a new program. */
+/** Returns the empty state for a filtered list, or undefined to use the default. */
 const nothing = (word, known) => (filter.active && known.length > 0 ? `None of the newest ${plural(known.length, word)} matches the filter.` : undefined);
 
-function recent(incidents, clusters, now, none = "No incident so far. Each failover will stand here with its phases, RTO and RPO.") {
+function recent(incidents, clusters, now, none = "No incidents yet. Failovers appear here with their phases, RTO and RPO.") {
   if (incidents.length === 0) {
     show(place("recent"), h("li", { class: "nothing" }, none));
     return;
@@ -104,10 +104,10 @@ function recent(incidents, clusters, now, none = "No incident so far. Each failo
     ));
 }
 
-/** Not every browser tells when it is idle. */
+/** Not all browsers support requestIdleCallback. */
 const whenIdle = globalThis.requestIdleCallback ?? ((then) => setTimeout(then, 300));
 
-/** The map's library is large: everything else is drawn, and answers, before it. */
+/** Loads the large map library after the rest of the page is interactive. */
 function loadMap() {
   loadsMap = true;
   whenIdle(async () => {

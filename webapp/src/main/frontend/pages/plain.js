@@ -1,4 +1,4 @@
-// A page with nothing live of its own: the frame only.
+// Entry point for pages that need only the shared frame.
 
 import { start } from "../frame/frame.js";
 

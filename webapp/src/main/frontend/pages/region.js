@@ -1,4 +1,4 @@
-// One region: what stands there over all clusters, and what would happen without it.
+// Region page: nodes, metrics, evacuation, failback and the impact of a region failure.
 
 import { moment, soon, start } from "../frame/frame.js";
 import { h, on, place, show } from "../lib/dom.js";
@@ -17,19 +17,19 @@ import { dark, WhatIf } from "../parts/what-if.js";
 
 const code = subject();
 const nodes = nodeTable(place("nodes-table"), "Cluster");
-/** Whoever stands here, those that lag most first. */
+/** The region's nodes, highest lag first. */
 let standing = [];
 const ranges = new RangeCharts(place("ranges"), { own: () => standing, now: moment, past: Boolean(asOf()) });
-/** How often it is asked whether somebody empties the region. */
+/** Polling interval for region operations. */
 const AGAIN_MS = 5_000;
-/** Moves of this region, the newest first; null while nobody has told, as who may see a part of all clusters only. */
+/** Operations on this region, newest first; null until loaded, or if the user cannot see all clusters. */
 let moves = null;
 let refused = null;
 
 function draw(state, now) {
   const here = regionsOf(state).find(({ region }) => region.code === code);
   if (!here) {
-    show(place("about"), "This region is not declared any more.");
+    show(place("about"), "This region is no longer in the inventory.");
     return;
   }
   const { region, look, simulated } = here;
@@ -39,14 +39,14 @@ function draw(state, now) {
   const inside = closing?.ended_at ? here.nodes.filter(({ node, cluster }) => cluster.primary === node.name).map(({ cluster }) => cluster.name) : [];
   show(place("actions"), ...(moves && mayAct() ? acts(closing, inside) : []), mayAct() && h("a", { class: "button", href: path(`/simulate?target=${encodeURIComponent(`region:${code}`)}`) }, "Simulate …"));
   show(place("about"), `${region.name} · ${position(region)} · failure domain ${region.failure_domain}`);
-  show(place("move"), current(moves ?? []).map((move) => h("p", { "data-key": move.id }, moveBadge(move), " ", h("a", { href: movePath(move) }, moveTitle(move)), move.closed && " · The region is closed: nothing is promoted into it until it is brought home.")), inside.length > 0 && h("p", { class: "doubt" }, `Primaries stand here all the same: ${inside.join(", ")}.`), refused && h("p", { class: "ui-messages-error", role: "alert" }, refused));
+  show(place("move"), current(moves ?? []).map((move) => h("p", { "data-key": move.id }, moveBadge(move), " ", h("a", { href: movePath(move) }, moveTitle(move)), move.closed && " · The region is closed: no node in it is promoted until you fail back.")), inside.length > 0 && h("p", { class: "doubt" }, `Primaries still in this region: ${inside.join(", ")}.`), refused && h("p", { class: "ui-messages-error", role: "alert" }, refused));
   place("moves-card").hidden = !moves?.length;
   show(place("moves"), (moves ?? []).map((each) => h("li", { "data-key": each.id }, moveBadge(each), " ", h("a", { href: movePath(each) }, moveTitle(each)), " ", time(each.ordered_at, now))));
   show(place("nodes-count"), plural(here.nodes.length, "node"));
   place("nodes-table").hidden = here.nodes.length === 0;
   place("no-nodes").hidden = here.nodes.length > 0;
   nodes(here.nodes, now);
-  // Once: the order would change with every second.
+  // Sorted once, because the order would change every second.
   if (standing.length !== here.nodes.length) standing = [...here.nodes].sort((a, b) => (b.node.lag_ms ?? 0) - (a.node.lag_ms ?? 0)).map(({ node, cluster }) => ({ cluster: cluster.name, node: node.name }));
   ranges.draw(state.clusters);
   domain = { name: region.failure_domain, regions: state.regions.filter(({ failure_domain: theirs }) => theirs === region.failure_domain).length };
@@ -54,18 +54,19 @@ function draw(state, now) {
 }
 
 /**
- * @param closing the move that closed the region
- * @param inside the clusters whose primaries stand here though it has ended
+ * Renders the region's action buttons.
+ * @param closing the evacuation that closed the region
+ * @param inside the clusters whose primaries are still here after it ended
  */
 const acts = (closing, inside) => [
-  ...(closing ? [act("return", "Bring home …")] : [act("evacuate", "Empty this region …"), act("drill", "Practise it …")]),
-  inside.length > 0 && act("try-again", "Move them out"),
+  ...(closing ? [act("return", "Fail back …")] : [act("evacuate", "Evacuate …"), act("drill", "Evacuation drill …")]),
+  inside.length > 0 && act("try-again", "Move remaining primaries"),
 ];
 
 const act = (what, word) => h("button", { type: "button", class: "button", "data-do": what, "data-key": what }, word);
 
 const orders = {};
-/** What may fail together with this region, itself included. */
+/** The region's failure domain and its size. */
 let domain = { name: "", regions: 1 };
 
 on("click", "[data-do=evacuate], [data-do=drill], [data-do=return]", ({ dataset }) => (orders[dataset.do] ??= new MoveOrder(dataset.do, code)).open(dataset.do === "return" && moves.some(({ closed, regions }) => closed && regions.length > 1), domain));
@@ -78,7 +79,7 @@ on("click", "[data-do=try-again]", () => {
   });
 });
 
-/** An address may ask for the dialog, ?do=evacuate: opened once, as soon as it is known whether the region is closed. */
+/** Opens the dialog for ?do=evacuate once, as soon as it is known whether the region is closed. */
 function begin() {
   const asked = new URLSearchParams(location.search);
   if (!moves || asked.get("do") !== "evacuate") return;
@@ -102,4 +103,4 @@ if (!asOf()) {
   askMoves();
   setInterval(() => document.hidden || document.body.classList.contains("frozen") || askMoves(), AGAIN_MS);
 }
-show(place("no-nodes"), "No node stands here. ", h("a", { href: path("/inventory") }, "Add one to a cluster"), " in the inventory.");
+show(place("no-nodes"), "This region has no nodes. ", h("a", { href: path("/inventory") }, "Add one to a cluster"), " in the inventory.");

@@ -1,4 +1,4 @@
-// The report of an incident: drawn by the server, printed from here.
+// Incident report page. The server renders it; this adds the print button.
 
 import { start } from "../frame/frame.js";
 import { on } from "../lib/dom.js";

@@ -1,4 +1,4 @@
-// The form of a simulation, and what was simulated lately.
+// Simulation page: the form and recent simulations.
 
 import { start } from "../frame/frame.js";
 import { place } from "../lib/dom.js";
@@ -9,7 +9,7 @@ const lag = place("form:lag_ms");
 
 const draw = (state, now) => feed(place("past"), state.events.filter(({ type }) => type.startsWith("simulation.")), now);
 
-/** A size is asked for only where there is one. */
+/** Shows the lag field only for the lag fault. */
 function sized() {
   lag.closest(".field").hidden = fault.value !== "lag";
 }

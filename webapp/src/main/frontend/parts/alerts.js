@@ -1,4 +1,4 @@
-// Alerts: open ones with what can be done about them, those that are over, and what nobody is told of.
+// Open alerts with their actions, resolved alerts, and silences.
 
 import { h, on } from "../lib/dom.js";
 import { plural, since, stamp, time } from "../lib/format.js";
@@ -13,16 +13,15 @@ const LOOK = {
 };
 
 export const alerts = ({ open, ended, silences }) => [
-  h("p", { class: "sentence", "data-key": "sentence", role: "status" }, open.length === 0 ? "Nobody has to do anything now." : `${plural(open.length, "alert")} ${open.length === 1 ? "is" : "are"} open`),
+  h("p", { class: "sentence", "data-key": "sentence", role: "status" }, open.length === 0 ? "No open alerts." : `${plural(open.length, "alert")} ${open.length === 1 ? "is" : "are"} open`),
   open.length > 0 && h("section", { class: "card", "data-key": "open", "aria-label": "Open alerts" }, h("ul", { class: "findings" }, open.map((alert) => one(alert, Date.now())))),
   silences.length > 0 && h("section", { class: "card", "data-key": "silences", "aria-label": "Silences" }, h("h2", null, "Silences"), h("ul", { class: "findings" }, silences.map(silence))),
-  ended.length > 0 && h("details", { class: "card", "data-key": "ended" }, h("summary", null, `Over lately: ${ended.length}`), h("ul", { class: "findings" }, ended.map(past))),
+  ended.length > 0 && h("details", { class: "card", "data-key": "ended" }, h("summary", null, `Recently resolved: ${ended.length}`), h("ul", { class: "findings" }, ended.map(past))),
 ];
 
 /**
- * An open one: what it is, what to do about it, who knows of it and who looks after it.
- *
- * @param now the moment that the page shows
+ * Renders an open alert with its remedy, notifications and acknowledgment.
+ * @param now the time that the page shows
  */
 export const one = (alert, now) =>
   h(
@@ -34,30 +33,30 @@ export const one = (alert, now) =>
     mayAct(alert.cluster ?? undefined) && h(
       "p",
       { class: "buttons" },
-      alert.acknowledged?.by !== document.documentElement.dataset.me && h("button", { type: "button", class: "button", "data-do": "acknowledge" }, alert.acknowledged ? "Take it over" : "I have it"),
+      alert.acknowledged?.by !== document.documentElement.dataset.me && h("button", { type: "button", class: "button", "data-do": "acknowledge" }, alert.acknowledged ? "Assign to me" : "Acknowledge"),
       mayAct() && h("button", { type: "button", class: "button", "data-do": "silence" }, "Silence"),
     ),
   );
 
-const inHand = ({ by, at, reason }, now) => [" ", h("b", null, by === document.documentElement.dataset.me ? "You have" : `${by} has`), " it in hand since ", time(at, now), reason ? `: ${reason}` : "."];
+const inHand = ({ by, at, reason }, now) => [" ", h("b", null, by === document.documentElement.dataset.me ? "You" : by), " acknowledged this alert at ", time(at, now), reason ? `: ${reason}` : "."];
 
 const about = ({ cluster }) => cluster && [h("a", { href: clusterPath(cluster) }, cluster), ": "];
 
-/** Each with the moment when it heard of it first, and last where it was reminded. */
+/** Lists each notified channel with the time of its first and last notification. */
 const heard = ({ told }, now) =>
   told.length === 0
-    ? ["Nobody was told."]
-    : ["Told: ", ...told.flatMap(({ channel, first_at: first, last_at: last }, at) => [at > 0 && ", ", `${channel} `, time(first, now), last !== first && [" and last ", time(last, now)]].flat()), "."];
+    ? ["No notification was sent."]
+    : ["Notified: ", ...told.flatMap(({ channel, first_at: first, last_at: last }, at) => [at > 0 && ", ", `${channel} `, time(first, now), last !== first && [" and again ", time(last, now)]].flat()), "."];
 
 const past = (alert) =>
-  h("li", { "data-key": alert.id }, h("p", null, about(alert), alert.summary), h("p", { class: "quiet" }, "over ", since(alert.resolved_at, Date.now()), ". ", ...heard(alert, Date.now())));
+  h("li", { "data-key": alert.id }, h("p", null, about(alert), alert.summary), h("p", { class: "quiet" }, "Resolved ", since(alert.resolved_at, Date.now()), ". ", ...heard(alert, Date.now())));
 
 const silence = ({ id, matching, ends_at: end, by, reason }) =>
   h(
     "li",
     { "data-key": id, "data-silence": id },
     h("p", null, Object.values(matching).flat().join(", ") || "everything", h("span", { class: "quiet" }, ` until ${stamp(end)}, by ${by}: ${reason}`)),
-    mayAct() && h("p", { class: "buttons" }, h("button", { type: "button", class: "button", "data-do": "end-silence" }, "End it")),
+    mayAct() && h("p", { class: "buttons" }, h("button", { type: "button", class: "button", "data-do": "end-silence" }, "End silence")),
   );
 
 const HOURS = [1, 4, 24, 7 * 24];
@@ -65,15 +64,15 @@ const HOURS = [1, 4, 24, 7 * 24];
 class Silence extends Reasoned {
   told({ key, kind, cluster, subject }) {
     return {
-      title: `Silence ${key}`, does: "Silence it", rest: "/alerting/silences",
-      means: "Nobody is told of it for so long. It is shown here all the same.",
+      title: `Silence ${key}`, does: "Silence alert", rest: "/alerting/silences",
+      means: "No notifications are sent during this period. The alert stays visible on this page.",
       body: { minutes: Number(this.value("hours") || HOURS[0]) * 60, matching: { kinds: [kind], ...(cluster ? { clusters: [cluster] } : { subjects: [subject] }) } },
-      fields: h("div", { class: "field wide" }, h("label", { for: "silence-hours" }, "For"), h("select", { name: "hours", id: "silence-hours" }, HOURS.map((hours) => h("option", { value: hours }, hours < 48 ? plural(hours, "hour") : plural(hours / 24, "day"))))),
+      fields: h("div", { class: "field wide" }, h("label", { for: "silence-hours" }, "Duration"), h("select", { name: "hours", id: "silence-hours" }, HOURS.map((hours) => h("option", { value: hours }, hours < 48 ? plural(hours, "hour") : plural(hours / 24, "day"))))),
     };
   }
 }
 
-/** @param asked what REST says, and said last */
+/** @param asked holds the last REST response and can reload it */
 export function startAlerts(asked) {
   let chosen = null;
   const silencing = new Silence("silence", () => chosen);
@@ -83,7 +82,7 @@ export function startAlerts(asked) {
     chosen = of(button);
     if (chosen) silencing.open();
   });
-  // One press: whoever reads this at night has better things to do than to fill in a form.
+  // Acknowledging takes one click and needs no reason.
   on("click", "[data-alert] [data-do=acknowledge]", (button) => say(button, `/alerts/${of(button)?.id}/acknowledge`, { method: "POST", headers: { "Content-Type": "application/json" }, body: "{}" }));
   on("click", "[data-do=end-silence]", (button) => say(button, `/alerting/silences/${button.closest("[data-silence]").dataset.silence}`, { method: "DELETE" }));
 

@@ -1,4 +1,4 @@
-// Switchovers at a set time: set by a dialog, shown until then, called off.
+// Creates, lists and cancels scheduled switchovers.
 
 import { h, on, show } from "../lib/dom.js";
 import { field, moment, until } from "../lib/format.js";
@@ -9,20 +9,20 @@ import { mayAct } from "../lib/rights.js";
 import { setting } from "../lib/settings.js";
 import { Reasoned } from "./reasoned.js";
 
-/** Where many are set, the next ones are told. */
+/** Maximum number listed. The rest are counted. */
 const MOST = 5;
-/** What was called off is told for a day, so that whoever set it learns of it. */
+/** A cancellation stays visible for a day so that the requester notices it. */
 const TOLD_MS = 86_400_000;
-/** Switchovers are agreed on for such a moment; five minutes are left to read and write. */
+/** The default start is the first quarter hour that is at least five minutes away. */
 const QUARTER_MS = 900_000;
-const WINDOWS = [[5, "5 minutes"], [15, "15 minutes"], [60, "an hour"], [240, "4 hours"]];
+const WINDOWS = [[5, "5 minutes"], [15, "15 minutes"], [60, "1 hour"], [240, "4 hours"]];
 
-const TO_COME = { word: "Switchover set", icon: "starting", tone: "primary" };
-const CALLED_OFF = { word: "Switchover called off", icon: "warning", tone: "warning" };
+const TO_COME = { word: "Switchover scheduled", icon: "starting", tone: "primary" };
+const CALLED_OFF = { word: "Switchover canceled", icon: "warning", tone: "warning" };
 
-/** Events after which there is another one, or one less. */
+/** Events that change the list. */
 const CHANGES = /^(cluster\.switchover_|operation\.(ordered|refused))/;
-/** What is in the way of one has no event: it is asked for so often while one is set. */
+/** Polling interval. Blockers produce no events. */
 const AGAIN_MS = 30_000;
 
 export class Appointments {
@@ -36,8 +36,9 @@ export class Appointments {
   #calling = null;
 
   /**
-   * @param cluster its name; null for those of all clusters
-   * @param soon is called when there is something new to draw
+   * Creates the list.
+   * @param cluster the cluster name, or null for all clusters
+   * @param soon schedules a render
    */
   constructor(holder, cluster, soon) {
     this.#holder = holder;
@@ -63,21 +64,21 @@ export class Appointments {
     show(
       this.#holder,
       toCome.slice(0, MOST).map((one) => this.#told(one, now)),
-      toCome.length > MOST && h("p", { class: "quiet", "data-key": "more" }, `${toCome.length - MOST} more switchovers are set for later.`),
-      toCome.length === 0 && this.#cluster !== null && off.map((one) => article(one, CALLED_OFF, `It was set for ${moment(one.begins_at, now)}`, null, `${one.outcome[0].toUpperCase()}${one.outcome.slice(1)}`)),
+      toCome.length > MOST && h("p", { class: "quiet", "data-key": "more" }, `${toCome.length - MOST} more scheduled.`),
+      toCome.length === 0 && this.#cluster !== null && off.map((one) => article(one, CALLED_OFF, `Was scheduled for ${moment(one.begins_at, now)}`, null, `${one.outcome[0].toUpperCase()}${one.outcome.slice(1)}`)),
     );
   }
 
   #told(one, now) {
-    const when = `${moment(one.begins_at, now).slice(0, -3)}, ${until(one.begins_at, now)}; not after ${moment(one.ends_at, now).slice(0, -3)}. Set by ${one.ordered_by.name}`;
-    return article(one, TO_COME, when, mayAct(one.cluster) && h("button", { type: "button", class: "button", "data-do": "call-off", value: one.id }, "Call off …"), one.reason);
+    const when = `${moment(one.begins_at, now).slice(0, -3)}, ${until(one.begins_at, now)}; latest start ${moment(one.ends_at, now).slice(0, -3)}. Scheduled by ${one.ordered_by.name}`;
+    return article(one, TO_COME, when, mayAct(one.cluster) && h("button", { type: "button", class: "button", "data-do": "call-off", value: one.id }, "Cancel switchover …"), one.reason);
   }
 
   async #load() {
     try {
       ({ items: this.#all } = await ask("/appointments"));
     } catch {
-      // They are asked for again with the next event.
+      // Retried on the next event.
     }
     this.#soon();
   }
@@ -89,37 +90,37 @@ const article = ({ id, cluster, target, obstacle }, look, when, button, said) =>
     { class: `incident edge-${look.tone}`, "data-key": id, "data-appointment": cluster },
     h("header", null, badge(look), h("h2", null, h("a", { href: clusterPath(cluster) }, cluster), ` to ${target ?? "its best standby"}`), h("span", { class: "quiet when" }, when), button),
     h("p", { class: "evidence" }, said),
-    obstacle && h("p", { class: "evidence", "data-obstacle": cluster }, `It could not be carried out now: ${obstacle}.`),
+    obstacle && h("p", { class: "evidence", "data-obstacle": cluster }, `Currently blocked: ${obstacle}.`),
   );
 
 class CallOff extends Reasoned {
   told({ id, cluster }) {
     return {
-      title: `Call the switchover of ${cluster} off`, does: "Call it off", means: "Nothing is done when its time comes.",
+      title: `Cancel the scheduled switchover of ${cluster}`, does: "Cancel switchover", means: "The scheduled switchover will not run.",
       rest: `/clusters/${encodeURIComponent(cluster)}/appointments/${id}/call-off`, body: {},
     };
   }
 }
 
-/** Asks when, to whom and why. */
+/** Dialog that schedules a switchover. */
 export class SetSwitchover extends Reasoned {
-  /** @param cluster tells it as it is now */
+  /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("set", () => ({ ...cluster(), opened: Date.now() }));
   }
 
   told({ name, nodes, primary, opened }) {
     const standbys = nodes.filter((node) => node.name !== primary);
-    const zone = setting("zone") === "utc" ? "UTC" : "where you are";
+    const zone = setting("zone") === "utc" ? "UTC" : "local time";
     return {
-      title: `Switch ${name} over later`, does: "Set it",
-      means: "It is begun at that moment, or as soon after as it can be, and never after the window. If something is in the way, it waits for that within the window; what is still in the way at the end calls it off, and an event says why.",
+      title: `Schedule a switchover of ${name}`, does: "Schedule",
+      means: "The switchover starts at the scheduled time. If it is blocked, it is retried until the start window ends. It is then canceled, and an event records the reason.",
       rest: `/clusters/${encodeURIComponent(name)}/appointments`,
       body: { target: this.value("target") || null, at: written(this.value("at"), setting("zone")), window_minutes: Number(this.value("window") || WINDOWS[1][0]) },
       fields: [
-        h("div", { class: "field" }, h("label", { for: "set-at" }, `When (${zone})`), h("input", { type: "datetime-local", name: "at", id: "set-at", step: "1", value: field(Math.ceil((opened + QUARTER_MS / 3) / QUARTER_MS) * QUARTER_MS) })),
-        h("div", { class: "field" }, h("label", { for: "set-window" }, "Begun at the latest after"), h("select", { name: "window", id: "set-window" }, WINDOWS.map(([minutes, word]) => h("option", { value: minutes, selected: minutes === WINDOWS[1][0] }, word)))),
-        h("div", { class: "field wide" }, h("label", { for: "set-target" }, "New primary"), h("select", { name: "target", id: "set-target" }, h("option", { value: "" }, "The best one then"), standbys.map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)))),
+        h("div", { class: "field" }, h("label", { for: "set-at" }, `Start time (${zone})`), h("input", { type: "datetime-local", name: "at", id: "set-at", step: "1", value: field(Math.ceil((opened + QUARTER_MS / 3) / QUARTER_MS) * QUARTER_MS) })),
+        h("div", { class: "field" }, h("label", { for: "set-window" }, "Start window"), h("select", { name: "window", id: "set-window" }, WINDOWS.map(([minutes, word]) => h("option", { value: minutes, selected: minutes === WINDOWS[1][0] }, word)))),
+        h("div", { class: "field wide" }, h("label", { for: "set-target" }, "New primary"), h("select", { name: "target", id: "set-target" }, h("option", { value: "" }, "Best available standby"), standbys.map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)))),
       ],
     };
   }

@@ -1,4 +1,4 @@
-// Four eyes: orders that can lose data and wait for a second person, on every page of those who may answer.
+// Two-person approval of forced failovers that can lose data: banners and the review dialog.
 
 import { h, on, place, show } from "../lib/dom.js";
 import { bytes, clock, time } from "../lib/format.js";
@@ -7,21 +7,21 @@ import { ask, clusterPath } from "../lib/links.js";
 import { mayActSomewhere, mayAct } from "../lib/rights.js";
 import { candidate, list } from "./decisions.js";
 
-const LOOK = { word: "Waits for a second person", icon: "stale", tone: "warning" };
+const LOOK = { word: "Awaiting approval", icon: "stale", tone: "warning" };
 
 let waiting = [];
 let changed = () => {};
 let dialog = null;
-/** What is looked at: the order, what would be decided now, and what was refused. */
+/** Dialog state: the request, its current dry run, and any error. */
 let seen = null;
 
-/** @param soon is called when there is something new to draw */
+/** @param soon schedules a render */
 export function startApprovals(soon) {
   changed = soon;
   on("click", "[data-do=approval]", (button) => open(button.value), place("approvals"));
 }
 
-/** Whatever happens to an order is an event; who comes back may have missed one. */
+/** Reloads on operation events, and after a reconnect in case one was missed. */
 export function heardOfApprovals({ type, event }) {
   if ((type === "snapshot" || type === "resumed" || event?.type.startsWith("operation.")) && mayActSomewhere()) load();
 }
@@ -31,7 +31,7 @@ async function load() {
     ({ items: waiting } = await ask("/approvals"));
     changed();
   } catch (refusal) {
-    // They are told again with the next event.
+    // Retried on the next event.
   }
 }
 
@@ -47,8 +47,8 @@ export const approvals = (now) =>
           null,
           badge(LOOK),
           h("h2", null, "Forced failover of ", h("a", { href: clusterPath(operation.cluster) }, operation.cluster)),
-          h("span", { class: "quiet when" }, `until ${clock(operation.approval.until)}, ordered by ${operation.ordered_by.name} `, time(operation.ordered_at, now)),
-          mayAct(operation.cluster) && h("button", { type: "button", class: "button strong", "data-do": "approval", value: operation.id }, "Look and answer"),
+          h("span", { class: "quiet when" }, `expires ${clock(operation.approval.until)}, requested by ${operation.ordered_by.name} `, time(operation.ordered_at, now)),
+          mayAct(operation.cluster) && h("button", { type: "button", class: "button strong", "data-do": "approval", value: operation.id }, "Review request"),
         ),
         h("p", { class: "evidence" }, `${operation.reason} (${operation.approval.loss})`),
       ));
@@ -88,7 +88,7 @@ async function answer(how) {
       headers: { "Content-Type": "application/json" },
       body: JSON.stringify({ reason: reason(), bytes_at_risk: seen.item?.bytes_at_risk ?? null }),
     });
-    seen.answered = how === "approve" ? "Approved. It is carried out now." : "Denied. Nothing is done.";
+    seen.answered = how === "approve" ? "Approved. The failover is starting." : "Denied. The failover will not run.";
     seen.refused = null;
     load();
   } catch (refusal) {
@@ -102,20 +102,20 @@ function draw() {
   const { item, refused, answered } = seen;
   show(
     dialog,
-    h("header", null, h("h2", { id: "approval-title" }, `A second person for ${item?.operation.cluster ?? "an order"}`), h("button", { type: "button", class: "button", "data-do": "close" }, "Close")),
+    h("header", null, h("h2", { id: "approval-title" }, `Review the forced failover of ${item?.operation.cluster ?? "a cluster"}`), h("button", { type: "button", class: "button", "data-do": "close" }, "Close")),
     answered
       ? h("p", { role: "status", class: "answered" }, answered)
       : h(
           "form",
           { class: "fields" },
           refused && h("p", { class: "ui-messages-error wide", role: "alert" }, refused),
-          h("section", { class: "wide rehearsed", "aria-live": "polite", "aria-label": "What would happen now" }, item ? told(item) : h("p", { class: "quiet" }, "Asking what would happen now …")),
-          h("div", { class: "field wide" }, h("label", { for: "approval-reason" }, "Reason (required; it is recorded)"), h("textarea", { name: "reason", id: "approval-reason", rows: "2", required: true })),
+          h("section", { class: "wide rehearsed", "aria-live": "polite", "aria-label": "Preview" }, item ? told(item) : h("p", { class: "quiet" }, "Loading preview …")),
+          h("div", { class: "field wide" }, h("label", { for: "approval-reason" }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: "approval-reason", rows: "2", required: true })),
           h(
             "div",
             { class: "buttons wide" },
-            h("button", { type: "button", class: "button danger", "data-do": "approve" }, "Approve the loss"),
-            h("button", { type: "button", class: "button", "data-do": "deny" }, item?.yours ? "Take it back" : "Deny"),
+            h("button", { type: "button", class: "button danger", "data-do": "approve" }, "Approve and accept data loss"),
+            h("button", { type: "button", class: "button", "data-do": "deny" }, item?.yours ? "Withdraw request" : "Deny"),
           ),
         ),
   );
@@ -128,12 +128,12 @@ const risk = (atRisk) => (atRisk === null || atRisk === undefined ? "unknown" : 
 
 function told({ operation, decision, bytes_at_risk: now, grown, yours }) {
   return [
-    h("p", null, h("b", null, `${operation.ordered_by.name} ordered it: ${operation.reason}`)),
+    h("p", null, h("b", null, `Requested by ${operation.ordered_by.name}: ${operation.reason}`)),
     h("p", null, decision.would_promote && decision.outcome === "FAIL_OVER" ? `${decision.would_promote} would become the primary.` : decision.reason),
-    h("p", { class: "doubt" }, `At risk now: ${risk(now)}. ${decision.loss ?? ""}`),
-    grown && h("p", { class: "doubt", role: "alert" }, `This is more than when it was ordered: ${risk(operation.approval.bytes_at_risk)}.`),
-    yours && h("p", { class: "quiet" }, "You stand behind this order: another person has to approve it. You may take it back."),
-    h("p", { class: "quiet" }, `It expires at ${clock(operation.approval.until)}.`),
-    ...(list("Candidates, the best first", decision.candidates, candidate) || []),
+    h("p", { class: "doubt" }, `Data at risk now: ${risk(now)}. ${decision.loss ?? ""}`),
+    grown && h("p", { class: "doubt", role: "alert" }, `The data at risk has increased from ${risk(operation.approval.bytes_at_risk)} since the request.`),
+    yours && h("p", { class: "quiet" }, "You cannot approve your own request. Another user must approve it, or you can withdraw it."),
+    h("p", { class: "quiet" }, `The request expires at ${clock(operation.approval.until)}.`),
+    ...(list("Candidates (best first)", decision.candidates, candidate) || []),
   ];
 }

@@ -1,4 +1,4 @@
-// Running incidents, on top of every page; those that just ended stay for a while.
+// Banners for active and recently ended incidents, shown on every page.
 
 import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on } from "../lib/dom.js";
@@ -10,9 +10,9 @@ import { mayAct } from "../lib/rights.js";
 import { incidentLook, phaseWord } from "../lib/words.js";
 import { phases } from "./phases.js";
 
-/** So long an incident that changed something still stands where everybody sees it when it is over. */
+/** How long an ended incident stays visible. False alarms disappear immediately. */
 const LINGER_MS = 120_000;
-/** More than this are counted, the least urgent: a page on which everything is urgent tells nothing. */
+/** Maximum number of banners. Less urgent incidents are counted. */
 const MOST = 5;
 
 /** @param whole whether each is shown with all its phases */
@@ -20,7 +20,7 @@ export function banners(state, now, whole) {
   const shown = urgentFirst(state.incidents.filter((incident) => running(incident) || (incident.state !== "RECOVERED" && now - Date.parse(incident.ended_at) < LINGER_MS)), now);
   const rest = shown.slice(MOST);
   return [
-    // What is over makes nothing smaller that runs.
+    // Ended incidents never cause an active one to collapse.
     ...shown.slice(0, MOST).map((incident) => banner(incident, state, now, whole && shown.filter((other) => running(other) || !running(incident)).length <= 2)),
     rest.length > 0 && h("p", { class: "card nothing", "data-key": "rest" }, h("a", { href: path("/incidents") }, counted(rest, now))),
   ];
@@ -31,29 +31,29 @@ function counted(rest, now) {
   return `and ${plural(rest.length, "more incident")}${waiting > 0 ? `, ${waiting} of them waiting for an operator` : ""}`;
 }
 
-/** What to do first about an incident that waits for an operator, a press away; anything else goes on by itself. */
+/** Renders the recommended action for a blocked incident. */
 export function acts(incident, { clusters }, now) {
   const cluster = clusters.find(({ name }) => name === incident.cluster);
   const alone = actsIn(incident, now) !== null;
   if (!cluster || !running(incident) || !(alone || waits(incident, now)) || !mayAct(cluster.name)) return [];
   const { does, word, node } = firstDeed(cluster);
-  return [deed(cluster, does, alone ? "Do it now …" : word, "act", node)];
+  return [deed(cluster, does, alone ? "Act now …" : word, "act", node)];
 }
 
-/** Everything that can be done about a cluster, for pages that are not its own. */
+/** Renders links to a cluster's actions for use on other pages. */
 export const choices = (cluster) => (mayAct(cluster.name) ? deeds(cluster).map(({ does, word }) => deed(cluster, does, word, does)) : []);
 
 const deed = ({ name }, does, word, key, node) => h("a", { class: "button", href: `${clusterPath(name)}?do=${does}${node ? `&node=${encodeURIComponent(node)}` : ""}`, "data-key": key }, word);
 
-/** Incidents that somebody here takes: nothing while that is under way, then why not. Pages are drawn anew all the time. */
+/** Acknowledgment state by incident id, kept across renders: empty while pending, otherwise the error. */
 const taking = new Map();
 
-/** Who has it in hand, and the button that says it is you. */
+/** Renders who acknowledged the incident, and the Acknowledge button. */
 export function hands({ id, cluster, holder, ended_at: ended }) {
   const mine = holder?.by.name === document.documentElement.dataset.me;
   return [
-    holder && h("span", { class: "holder", "data-key": "holder" }, h("b", null, mine ? "You have" : `${holder.by.name} has`), " it in hand"),
-    !ended && !mine && mayAct(cluster) && h("button", { type: "button", class: "button", "data-do": "take", "data-id": id, "data-key": "take", disabled: taking.get(id) === "" }, holder ? "Take it over" : "I have it"),
+    holder && h("span", { class: "holder", "data-key": "holder" }, h("b", null, mine ? "You" : holder.by.name), " acknowledged"),
+    !ended && !mine && mayAct(cluster) && h("button", { type: "button", class: "button", "data-do": "take", "data-id": id, "data-key": "take", disabled: taking.get(id) === "" }, holder ? "Assign to me" : "Acknowledge"),
     !ended && !mine && taking.get(id) && h("span", { class: "doubt", role: "alert", "data-key": "refused" }, taking.get(id)),
   ];
 }
@@ -79,7 +79,7 @@ function banner(incident, state, now, whole) {
       null,
       badge(look),
       h("h2", null, h("a", { href: incidentPath(incident.id) }, headline(incident, state.clusters))),
-      h("span", { class: "quiet when" }, "began ", time(incident.started_at, now)),
+      h("span", { class: "quiet when" }, "started ", time(incident.started_at, now)),
       !whole && last && h("span", { class: "at" }, phaseWord(last.phase), h("span", { class: "quiet" }, ` after ${duration(last.elapsed_ms)}`)),
       figures(incident),
       acts(incident, state, now),
@@ -94,8 +94,8 @@ export const figures = (incident) =>
   h(
     "dl",
     { class: "figures" },
-    figure("RTO", "From the first suspicion to the first acknowledged write", millis(incident.rto_ms)),
-    figure("RPO", "Write-ahead log that the new primary may lack", rpo(incident)),
+    figure("RTO", "Time from detection to the first successful write", millis(incident.rto_ms)),
+    figure("RPO", "WAL that the new primary may lack", rpo(incident)),
   );
 
 const figure = (name, title, value) => h("div", { title }, h("dt", null, name), h("dd", null, value));

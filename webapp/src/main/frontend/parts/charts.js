@@ -1,4 +1,4 @@
-// Lag, delay, round trips and writing over the last ten minutes.
+// Live charts of the last ten minutes: lag, replay delay, probe latency and WAL rate.
 
 import uPlot from "uplot";
 import { colour, onTheme } from "../lib/colours.js";
@@ -6,20 +6,20 @@ import { h } from "../lib/dom.js";
 import { bytes, clock, duration, ROUND_MS } from "../lib/format.js";
 import { KEPT, position, Samples } from "../lib/samples.js";
 
-/** Told apart by dashes as well as by colour. */
+/** Lines differ in dash pattern as well as color. */
 const LINES = [["line-1", []], ["line-2", [8, 4]], ["line-3", [2, 3]], ["line-4", [10, 3, 2, 3]], ["line-5", [4, 2]], ["line-6", [1, 2]]];
 export const HEIGHT = 168;
 /** Steps of an axis of bytes, so that it says 256 kB and not 244. */
 const DOUBLED = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
-/** Steps of the axis of time: at least two of them stand in a small window. */
+/** Time axis intervals. At least two ticks fit in a narrow window. */
 const SECONDS = [1, 5, 10, 15, 30, 60, 120, 180, 300, 600];
 
 const CHARTS = [
   { title: "Lag in bytes", field: "lagBytes", of: "standbys", value: bytes },
-  { title: "Delay of replay", field: "lagMs", of: "standbys", value: duration },
-  { title: "Round trip of a probe", field: "roundTripMs", of: "nodes", value: duration },
-  { title: "Written on the primary, a second", field: "rate", of: "nodes", value: bytes },
+  { title: "Replay delay", field: "lagMs", of: "standbys", value: duration },
+  { title: "Probe round trip", field: "roundTripMs", of: "nodes", value: duration },
+  { title: "WAL written per second", field: "rate", of: "nodes", value: bytes },
 ];
 
 export class Charts {
@@ -38,7 +38,7 @@ export class Charts {
     new ResizeObserver(() => this.#resize()).observe(holder);
   }
 
-  /** Takes what the server had kept of the time in which this page saw nothing. */
+  /** Backfills gaps with stored samples. */
   fill(kept) {
     this.#samples.fill(kept);
     for (const { plot, chart } of this.#plots) plot.setData(this.#data(chart));
@@ -95,10 +95,9 @@ export class Charts {
 }
 
 /**
- * What uPlot is told of a chart.
- *
- * @param value writes a number of it
- * @param names of its lines
+ * Returns the uPlot options of a chart.
+ * @param value formats a value
+ * @param names the series names
  */
 export function drawn(value, names, target) {
   const axis = { stroke: colour("quiet"), grid: { stroke: colour("line"), width: 1 }, ticks: { show: false }, font: "11px system-ui, sans-serif" };

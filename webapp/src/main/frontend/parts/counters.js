@@ -1,4 +1,4 @@
-// The fleet in a few numbers.
+// Summary counters on the overview.
 
 import { h } from "../lib/dom.js";
 import { bytes, duration, millis } from "../lib/format.js";
@@ -13,18 +13,18 @@ export function counters(state) {
   const last = state.incidents.find(({ rto_ms: rto }) => rto !== null);
   const paused = state.clusters.filter((cluster) => cluster.paused).length;
   return [
-    paused > 0 && counter("Clusters paused", number(paused), "not failed over by themselves", "warning"),
+    paused > 0 && counter("Clusters paused", number(paused), "no automatic failover", "warning"),
     counter("Clusters healthy", number(healthy), `of ${number(state.clusters.length)}`, healthy < state.clusters.length && "warning"),
     counter("Nodes serving", number(of(["primary", "good"]).length), `of ${number(nodes.length)}`),
-    unwell("Nodes in doubt", of(["warning", "stale", "unknown"]), "warning"),
+    unwell("Nodes with warnings", of(["warning", "stale", "unknown"]), "warning"),
     unwell("Nodes down", of(["failed"]), "failed"),
-    counter("Running incidents", number(open), null, open > 0 && "failed"),
+    counter("Active incidents", number(open), null, open > 0 && "failed"),
     counter("Largest lag", bytes(most(nodes, "lag_bytes")), duration(most(nodes, "lag_ms"))),
     counter("Last RTO", last ? millis(last.rto_ms) : "–", last?.cluster),
   ];
 }
 
-/** What is only simulated is counted, said so, and no reason for a colour. */
+/** Simulated faults are counted and labeled, but do not color the counter. */
 function unwell(name, nodes, tone) {
   const simulated = nodes.filter((node) => node.simulated).length;
   return counter(name, number(nodes.length), simulated > 0 && `${number(simulated)} simulated`, nodes.length > simulated && tone);

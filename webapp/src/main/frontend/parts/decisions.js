@@ -1,4 +1,4 @@
-// What was decided in an incident, by which rule, with every vote and veto, as the events tell it.
+// Renders an incident's decisions with their rules, votes and blockers.
 
 import { h } from "../lib/dom.js";
 import { bytes, time } from "../lib/format.js";
@@ -10,7 +10,7 @@ const decided = ({ payload, actor }) => actor.kind === "rule" || Boolean(payload
 /** @param missing why not all events are known; null when they are */
 export function decisions(events, now, missing) {
   const found = events.filter(decided).reverse();
-  if (found.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, missing ?? "No rule has decided anything in this incident.")];
+  if (found.length === 0) return [h("p", { class: "nothing", "data-key": "none" }, missing ?? "No decisions were recorded for this incident.")];
   return found.map((event) => decision(event, now));
 }
 
@@ -21,11 +21,11 @@ function decision(event, now) {
     { class: "decision", "data-key": event.id, "data-rule": rule ?? event.actor.name },
     h("header", null, h("code", { class: "rule" }, rule ?? event.actor.name), h("span", { class: "type" }, event.type), h("span", { class: "quiet" }, time(event.at, now, true))),
     h("p", null, event.reason),
-    list("Votes", votes, ({ observer, diagnosis }) => [h("b", null, observer), ` says ${diagnosisLook(diagnosis).word.toLowerCase()}`]),
-    list("Vetoes", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, ` ${veto.override}`)] : h("code", null, veto))),
-    list("Lifted by the operator", lifted, (veto) => h("code", null, veto.guard ?? veto)),
+    list("Votes", votes, ({ observer, diagnosis }) => [h("b", null, observer), ` reports ${diagnosisLook(diagnosis).word.toLowerCase()}`]),
+    list("Blocked by", vetoes, (veto) => (veto.guard ? [h("code", null, veto.guard), ` ${veto.reason}`, veto.override && h("span", { class: "quiet" }, ` ${veto.override}`)] : h("code", null, veto))),
+    list("Overridden by the operator", lifted, (veto) => h("code", null, veto.guard ?? veto)),
     list("Candidates", candidates, candidate),
-    loss && h("p", { class: "quiet" }, `Loss: ${loss}`, lossBytes > 0 && ` (${bytes(lossBytes)})`),
+    loss && h("p", { class: "quiet" }, `Data loss: ${loss}`, lossBytes > 0 && ` (${bytes(lossBytes)})`),
   );
 }
 

@@ -1,20 +1,21 @@
-// What happened, newest first.
+// Event feed, newest first.
 
 import { h, showList } from "../lib/dom.js";
 import { calendar, moment, time } from "../lib/format.js";
 import { clusterPath, incidentPath, regionPath } from "../lib/links.js";
 
 /**
- * @param own whether all events are of one stream, whose name then goes without saying
- * @param none what is said when there are none
+ * Renders the feed.
+ * @param own whether all events belong to one stream, whose name is then omitted
+ * @param none the empty state text
  */
-export function feed(element, events, now, own = false, none = "Nothing happened so far.") {
+export function feed(element, events, now, own = false, none = "No events yet.") {
   if (events.length === 0) {
     showList(element, [none], (text) => text, () => 0, (text) => h("li", { class: "nothing" }, text));
     return;
   }
   const today = calendar(now);
-  // The oldest stands last: its day needs room.
+  // Widens the time column if the oldest event needs a date.
   element.classList.toggle("dated", moment(events.at(-1).at, now).includes(" "));
   showList(element, events, ({ id }) => id, () => today, (event) => entry(event, now, own));
 }
@@ -36,7 +37,7 @@ function subject(stream) {
   return PAGES[kind] ? h("a", { class: "stream", href: PAGES[kind](name) }, name) : h("span", { class: "stream" }, name);
 }
 
-/** What nobody may overlook. */
+/** Event types highlighted as failures. */
 const WORST = new Set(["incident.confirmed", "incident.blocked", "cluster.commits_stalled", "cluster.writes_stalled"]);
 
 function tone({ type, payload }) {

@@ -1,4 +1,4 @@
-// What the reader wants to see; kept in the address, so that it can be sent to a colleague.
+// Overview filter. It is kept in the URL so that it can be shared.
 
 import { h, show } from "../lib/dom.js";
 import { byName, FILTERS, STATES, tagsOf } from "../lib/fleet.js";
@@ -30,7 +30,7 @@ export class Filter {
     return FILTERS.some((name) => this.value[name] !== "");
   }
 
-  /** What the address asks for and nobody knows, a sentence each; told once {@link offer} knows better. */
+  /** Error messages for unknown filter values in the URL. Valid after {@link offer}. */
   get wrong() {
     const known = { state: "state", cluster: "cluster", domain: "failure domain", tag: "tag" };
     return Object.entries(known)
@@ -38,7 +38,7 @@ export class Filter {
       .map(([name, word]) => `There is no ${word} called ${this.value[name]}.`);
   }
 
-  /** What can be chosen among, as far as it is known by now. */
+  /** Updates the filter options from the state. */
   offer(state) {
     const clusters = state.clusters.map(({ name }) => name).sort(byName);
     const domains = [...new Set(state.regions.map(({ failure_domain: domain }) => domain))].sort(byName);
@@ -53,7 +53,7 @@ export class Filter {
     this.#read();
   }
 
-  /** As if the reader had chosen it, beside all else that is chosen. */
+  /** Sets one filter and keeps the others. */
   choose(name, value) {
     this.#form.elements[name].value = value;
     this.#write();

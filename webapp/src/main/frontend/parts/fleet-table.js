@@ -1,4 +1,4 @@
-// Every cluster in a row, the worst first.
+// Rows of the overview's cluster table.
 
 import { h } from "../lib/dom.js";
 import { bytes, duration, time } from "../lib/format.js";
@@ -34,11 +34,11 @@ function streaming(standbys) {
 }
 
 export const noCluster = () => [
-  "No cluster is watched yet. ",
+  "No clusters yet. ",
   h("a", { href: path("/inventory/clusters/discover") }, "Discover one"),
   " from any of its nodes, ",
   h("a", { href: path("/inventory/import") }, "import an inventory"),
   ", or ",
-  h("a", { href: path("/inventory/clusters/new") }, "declare one"),
+  h("a", { href: path("/inventory/clusters/new") }, "enter one manually"),
   ".",
 ];

@@ -5,7 +5,7 @@ import { millis, time } from "../lib/format.js";
 import { ahead, phaseWord } from "../lib/words.js";
 
 const WIDE = 1000;
-/** No bar is thinner: a phase of a millisecond is to be seen as well. */
+/** Minimum bar width, so that very short phases stay visible. */
 const THIN = 5;
 
 /** @param lasting how long the incident lasted or has lasted, in ms */
@@ -13,7 +13,7 @@ export function gantt(incident, lasting, now) {
   const total = Math.max(1, lasting, incident.phases.at(-1)?.elapsed_ms ?? 0);
   const reached = incident.phases.map((phase, at) => row(phase, at === 0 ? 0 : incident.phases[at - 1].elapsed_ms, total, now));
   const open = ahead(incident);
-  return [...reached, ...open.map((phase) => h("li", { class: "open", "data-key": phase }, h("b", null, phaseWord(phase)), h("span", { class: "quiet" }, "not reached yet")))];
+  return [...reached, ...open.map((phase) => h("li", { class: "open", "data-key": phase }, h("b", null, phaseWord(phase)), h("span", { class: "quiet" }, "pending")))];
 }
 
 function row(phase, from, total, now) {

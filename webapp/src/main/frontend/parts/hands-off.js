@@ -1,4 +1,4 @@
-// Hands off: a cluster's automatic actions are paused, a node is worked on, or another installation acts; and the end of each.
+// Dialogs that pause a cluster, put a node in maintenance, or take a cluster over from another installation.
 
 import { moment } from "../frame/frame.js";
 import { h } from "../lib/dom.js";
@@ -9,15 +9,15 @@ import { Reasoned } from "./reasoned.js";
 
 const clusterRest = ({ name }) => `/clusters/${encodeURIComponent(name)}`;
 
-/** For how long, in minutes: nobody should have to remember the end. */
-const SPANS = [["60", "For 1 hour"], ["240", "For 4 hours"], ["1440", "For a day"], ["at", "Until …"], ["", "Until somebody ends it"]];
+/** Duration options in minutes. */
+const SPANS = [["60", "1 hour"], ["240", "4 hours"], ["1440", "1 day"], ["at", "Until …"], ["", "Until ended manually"]];
 const MINUTE_MS = 60_000;
 
-/** The end of what begins in such a dialog: chosen by its length, or written down. */
+/** Returns the duration fields and the selected end time. */
 function ending(dialog, kind) {
   const chosen = dialog.value("lasts") || (dialog.has("lasts") ? "" : SPANS[0][0]);
   const fields = [
-    h("div", { class: "field" }, h("label", { for: `${kind}-lasts` }, "For how long"), h("select", { name: "lasts", id: `${kind}-lasts` }, SPANS.map(([value, word]) => h("option", { value }, word)))),
+    h("div", { class: "field" }, h("label", { for: `${kind}-lasts` }, "Duration"), h("select", { name: "lasts", id: `${kind}-lasts` }, SPANS.map(([value, word]) => h("option", { value }, word)))),
     chosen === "at" && h("div", { class: "field" }, h("label", { for: `${kind}-until` }, setting("zone") === "utc" ? "Until (UTC)" : "Until"), h("input", { type: "datetime-local", name: "until", id: `${kind}-until`, required: true })),
   ];
   if (chosen === "") return { fields, until: null };
@@ -25,9 +25,9 @@ function ending(dialog, kind) {
   return { fields, until: written(dialog.value("until"), setting("zone")) };
 }
 
-/** Pauses a cluster, or lets it go on. */
+/** Dialog that pauses or resumes a cluster. */
 export class Pause extends Reasoned {
-  /** @param cluster tells the cluster as it is now */
+  /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("pause", cluster);
   }
@@ -37,7 +37,7 @@ export class Pause extends Reasoned {
     const { fields, until } = cluster.paused ? {} : ending(this, "pause");
     return {
       fields, body: { until }, does, title: `${does}: ${cluster.name}`, rest: `${clusterRest(cluster)}/${cluster.paused ? "resume" : "pause"}`,
-      means: cluster.paused && cluster.diagnosis?.kind === "PRIMARY_DEAD" ? "The primary is dead: as soon as you resume, it is replaced if the policy allows it. What may be lost stands under “If the primary died now”." : cluster.paused ? "A dead primary is replaced again as the policy says. Where Patroni decides about the cluster, it is resumed too." : "The cluster is watched, and its primary is replaced neither by itself nor by order before it is resumed. Where Patroni decides about it, Patroni is paused too.",
+      means: cluster.paused && cluster.diagnosis?.kind === "PRIMARY_DEAD" ? "The primary is down. Resuming starts a failover immediately if the policy allows it. Check the possible data loss on this page first." : cluster.paused ? "Automatic actions resume according to the policy. If Patroni manages the cluster, Patroni is resumed too." : "Monitoring continues, but the primary cannot be replaced, automatically or manually, until you resume. If Patroni manages the cluster, Patroni is paused too.",
     };
   }
 }
@@ -46,12 +46,12 @@ export class Pause extends Reasoned {
 export class Maintenance extends Reasoned {
   #meant;
 
-  /** @param cluster tells the cluster as it is now */
+  /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("maintenance", cluster);
   }
 
-  /** @param node the name of the one that is meant; without it whoever reads may choose */
+  /** @param node the name of the node to preselect; optional */
   open(node) {
     this.#meant = node;
     super.open();
@@ -62,26 +62,26 @@ export class Maintenance extends Reasoned {
     const over = maintained(node);
     const { fields, until } = over ? {} : ending(this, "maintenance");
     return {
-      title: `Maintenance: ${cluster.name}`, does: over ? "End its maintenance" : "Begin its maintenance",
+      title: `Maintenance: ${cluster.name}`, does: over ? "End maintenance" : "Start maintenance",
       rest: `${clusterRest(cluster)}/nodes/${encodeURIComponent(node.name)}/maintenance`, body: { on: !over, until },
-      means: over ? "It is acted on again as the policy says." : "It is watched and never acted on: a standby is not promoted, cut or repointed, a primary not failed over.",
+      means: over ? "Automatic actions apply to the node again." : "Monitoring continues. A standby in maintenance is not promoted, detached or repointed. A primary in maintenance is not failed over.",
       fields: [h("div", { class: "field wide" }, h("label", { for: "maintenance-node" }, "Node"), h("select", { name: "node", id: "maintenance-node" }, cluster.nodes.map((each) =>
         h("option", { value: each.name, selected: each === node }, `${each.name} (${each.region})${maintained(each) ? ", in maintenance" : ""}`)))), fields],
     };
   }
 }
 
-/** Acts on a cluster on which another installation of this program acts. */
+/** Dialog that takes over a cluster managed by another installation. */
 export class TakeOver extends Reasoned {
-  /** @param cluster tells the cluster as it is now */
+  /** @param cluster returns the current cluster state */
   constructor(cluster) {
     super("take-over", cluster);
   }
 
   told(cluster) {
     return {
-      title: `Act on ${cluster.name} from here`, does: "Act from here", rest: `${clusterRest(cluster)}/take-over`, body: {},
-      means: "This installation acts on the cluster in a minute and a half, and the other one only watches from then on. The other one hears of it from a server that takes writes: where none does, and it still runs, stop it first.",
+      title: `Take over management of ${cluster.name}`, does: "Take over", rest: `${clusterRest(cluster)}/take-over`, body: {},
+      means: "This installation starts managing the cluster in 90 seconds. The other installation then only monitors it. It learns of the change through a node that accepts writes. If no node accepts writes, stop the other installation first.",
     };
   }
 }

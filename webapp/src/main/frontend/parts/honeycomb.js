@@ -1,4 +1,4 @@
-// All regions as a honeycomb, the worst first; one tab stop, arrow keys inside.
+// Hexagonal region grid, worst status first. It is one tab stop, navigated with the arrow keys.
 
 import { centre, comb, neighbour, outline } from "../lib/comb.js";
 import { h, on, showList } from "../lib/dom.js";
@@ -7,7 +7,7 @@ import { outlineOf } from "../lib/icons.js";
 import { regionPath } from "../lib/links.js";
 import { Tip } from "./tip.js";
 
-/** From this width of a cell on there is room for the region's code, and for the word of its state. */
+/** Minimum cell widths for showing the region code and the status label. */
 const CODE = 60;
 const WORD = 92;
 
@@ -22,7 +22,7 @@ export class Honeycomb {
   /** @param height that few regions do not exceed, in pixels */
   constructor(holder, height) {
     this.#height = height;
-    this.#svg = h("svg", { class: "comb", role: "list", "aria-label": "Regions, the worst first" });
+    this.#svg = h("svg", { class: "comb", role: "list", "aria-label": "Regions, worst status first" });
     holder.append(this.#svg);
     this.#holder = holder;
     new ResizeObserver(() => this.#fit()).observe(holder);
@@ -33,7 +33,7 @@ export class Honeycomb {
   show(regions) {
     const first = this.#regions.length === 0;
     this.#regions = regions;
-    // A thousand cells are drawn once, as large as they stay.
+    // Measures first, to avoid rendering all cells twice.
     if (first) this.#width = this.#holder.clientWidth;
     this.#draw();
   }
@@ -60,7 +60,7 @@ export class Honeycomb {
       ({ region, look, nodes, simulated }) => [size, look.word, look.tone, nodes.length, region.name, simulated.join()],
       (region) => cell(region, layout),
     );
-    // One region that changes moves hundreds by a place; they stay as they were drawn.
+    // One status change can shift hundreds of cells, so they are moved instead of rebuilt.
     [...this.#svg.children].forEach((drawn, index) => put(drawn, centre(layout, index)));
     for (const link of this.#svg.querySelectorAll("a:not([tabindex])")) link.setAttribute("tabindex", "-1");
     if (!this.#svg.querySelector("a[tabindex='0']")) this.#svg.querySelector("a")?.setAttribute("tabindex", "0");
@@ -104,7 +104,7 @@ function cell({ region, nodes, look, simulated }, layout) {
       !small && [h("text", { class: "code", y: "5" }, shortened(region.code, width)), " "],
       width >= WORD && [h("text", { class: "word", y: "21" }, look.word), " "],
       width >= WORD && simulated.length > 0 && [h("text", { class: "word", y: "35" }, "simulated"), " "],
-      // Heard, not seen: what has no room.
+      // Text that does not fit remains available to screen readers.
       !small && h("text", { class: "heard" }, `${width >= WORD ? "" : `${region.code} ${look.word}`}${rest}`),
     ),
   );

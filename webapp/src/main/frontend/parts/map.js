@@ -1,4 +1,4 @@
-// The world with every region and what replicates between them. The same is told by the honeycomb and the tables.
+// World map of regions and replication links. The grid and tables offer the same information accessibly.
 
 import { LinesChart, ScatterChart } from "echarts/charts";
 import { GeoComponent, TooltipComponent } from "echarts/components";
@@ -15,12 +15,12 @@ import { regionPath } from "../lib/links.js";
 echarts.use([LinesChart, ScatterChart, GeoComponent, TooltipComponent, LabelLayout, CanvasRenderer]);
 echarts.registerMap("land", land);
 
-/** Up to so many regions each has its code beside it. */
+/** Maximum number of regions for which labels are shown. */
 const LABELLED = 30;
-/** From so many regions on, drawing takes several frames: it is done once a second, and pages ask twice a second. */
+/** Above this many regions, rendering takes several frames and is limited to once per second. */
 const CROWD = 300;
 const CROWD_EVERY_MS = 1_000;
-/** A shape for each tone, so that a state can be told without its colour. */
+/** One shape per tone, so that status does not depend on color alone. */
 const SHAPES = { failed: "diamond", warning: "triangle", unknown: "emptyCircle", stale: "emptyCircle", idle: "emptyRect", good: "circle" };
 const ABOVE = ["idle", "good", "stale", "unknown", "warning", "failed"];
 
@@ -58,7 +58,7 @@ export class WorldMap {
     this.#holder.setAttribute("aria-label", `World map: ${plural(regions.length, "region")}, ${wrong} failed, ${plural(links.length, "replication link")}${told(links)}`);
   }
 
-  /** To draw a thousand regions again takes a while. */
+  /** Resizes only when needed, because rendering is expensive. */
   #fit() {
     const { clientWidth, clientHeight } = this.#holder;
     if (this.#chart.getWidth() !== clientWidth || this.#chart.getHeight() !== clientHeight) this.#chart.resize();
@@ -104,7 +104,7 @@ export class WorldMap {
   }
 }
 
-/** What is simulated has an edge of its own, whatever the state. */
+/** Simulated faults get a dotted border. */
 const edge = (simulated, few) =>
   simulated.length > 0
     ? { borderColor: colour("text"), borderWidth: 2, borderType: "dotted" }
@@ -115,7 +115,7 @@ const told = (links) => {
   return faults.length > 0 ? `, ${faults.join(", ")}` : "";
 };
 
-/** A code stands on the side where no other region is near. */
+/** Places a label on the side with no nearby region. */
 function besides(region, all) {
   const crowded = all.some(({ region: { latitude, longitude } }) =>
     longitude > region.longitude && longitude - region.longitude < 30 && Math.abs(latitude - region.latitude) < 7);

@@ -1,4 +1,4 @@
-// Regions that are emptied and brought home: asked for with what would become of each cluster, and told how far they are.
+// Region evacuation and failback: dialogs, previews and progress.
 
 import { h } from "../lib/dom.js";
 import { duration, millis, plural } from "../lib/format.js";
@@ -9,19 +9,19 @@ import { phaseWord } from "../lib/words.js";
 import { Reasoned } from "./reasoned.js";
 
 const MOVE = {
-  MOVING: ["Under way", "starting", "primary"],
-  HELD: ["Held", "pause", "idle"],
-  DONE: ["Done", "healthy", "good"],
-  LEFT_BEHIND: ["Left something behind", "rejecting", "warning"],
+  MOVING: ["In progress", "starting", "primary"],
+  HELD: ["Paused", "pause", "idle"],
+  DONE: ["Completed", "healthy", "good"],
+  LEFT_BEHIND: ["Incomplete", "rejecting", "warning"],
 };
 
 const MEMBER = {
-  WAITING: ["Waits for its turn", "stale", "idle"],
+  WAITING: ["Queued", "stale", "idle"],
   MOVING: ["Moving", "starting", "primary"],
   MOVED: ["Moved", "healthy", "good"],
-  LEFT: ["Left behind", "rejecting", "warning"],
-  BLOCKED: ["Needs an operator", "rejecting", "warning"],
-  CAME_BACK: ["Takes writes again", "healthy", "good"],
+  LEFT: ["Not moved", "rejecting", "warning"],
+  BLOCKED: ["Action required", "rejecting", "warning"],
+  CAME_BACK: ["Accepts writes again", "healthy", "good"],
 };
 
 const look = (table, state) => {
@@ -31,16 +31,17 @@ const look = (table, state) => {
 
 export const moveBadge = ({ state }) => badge(look(MOVE, state));
 export const movePath = ({ id }) => path(`/moves/${encodeURIComponent(id)}`);
-const TITLES = { EVACUATE: (place) => `Empty ${place}`, RETURN: (place) => `Bring ${place} home`, LOSS: (place) => `Primaries lost in ${place}` };
+const TITLES = { EVACUATE: (place) => `Evacuate ${place}`, RETURN: (place) => `Fail back to ${place}`, LOSS: (place) => `Primary failures in ${place}` };
 export const moveTitle = ({ kind, drill, place }) => `${drill ? "Drill: " : ""}${TITLES[kind](place)}`;
 
-/** How it began, before and after the time. */
-export const begun = ({ kind, reason, ordered_by: by }) => (kind === "LOSS" ? ["first sign ", `: ${reason}`] : ["ordered ", ` by ${by.name}: ${reason}`]);
+/** Returns the text before and after the start time. */
+export const begun = ({ kind, reason, ordered_by: by }) => (kind === "LOSS" ? ["detected ", `: ${reason}`] : ["requested ", ` by ${by.name}: ${reason}`]);
 
-/** What may be done about a move; nobody ordered a loss. */
+/** Lists the available controls. A region outage has none. */
 export function choices({ kind, state, closed, clusters }) {
   if (kind === "LOSS") return [];
-  // The others may wait for long, for a server that stays away; and to an emptied region a primary may come back.
+  // Retry is offered early because other clusters may wait a long time. A primary can also return to an evacuated
+  // region.
   const left = clusters.some((each) => each.state === "LEFT") && (closed || kind === "RETURN");
   const emptied = closed && ["DONE", "LEFT_BEHIND"].includes(state);
   const held = state === "HELD";
@@ -48,48 +49,47 @@ export function choices({ kind, state, closed, clusters }) {
   return [state === "MOVING" && "hold", held && "go-on", held && !moving && "end", (left || emptied) && "try-again"].filter(Boolean);
 }
 
-/** Of a loss: an outage that goes on. */
+/** Returns whether an outage is ongoing. */
 const isOut = ({ rto_ms: rto, writable_at: writable }) => rto !== null && writable === null;
 
-/** Whether a move changes by itself: what a loss left behind may still be helped by somebody. */
+/** Returns whether to keep polling. Clusters can still recover after a region outage's record has ended. */
 export const changes = ({ move, outages }) => move.ended_at === null || outages.some(isOut);
 
-/** After how many ms a move is asked for again: for a loss many incidents are read, when all are busy. */
+/** Polling interval. It is longer for an outage, whose report reads many incidents while the server is busy. */
 export const period = ({ move }) => (move.kind === "LOSS" ? 5_000 : 1_000);
 
 /**
- * What a region's page says first: its newest order and its newest loss, neither of which hides the other.
- *
- * @param moves the newest first
+ * Returns the latest operation and the latest outage, if still relevant.
+ * @param moves newest first
  */
 export const current = (moves) =>
   [moves.find(({ kind }) => kind !== "LOSS"), moves.find(({ kind }) => kind === "LOSS")].filter((move) => move && (move.closed || !move.ended_at));
 
-/** What each order says in its dialog. */
+/** Dialog text by operation. */
 const ORDERS = {
   evacuate: {
-    title: "Empty this region", does: "Empty the region",
-    means: "Every primary here is switched over to the best place elsewhere, a few at a time; nothing that was acknowledged is lost. The region is closed from then on: nothing is promoted into it until it is brought home.",
-    none: "No primary stands here: the region is only closed.",
+    title: "Evacuate region", does: "Evacuate",
+    means: "Switches every primary in this region over to the best standby elsewhere, a few at a time. No committed data is lost. The region is then closed: no node in it is promoted until you fail back.",
+    none: "This region has no primaries. It will only be closed to promotions.",
   },
   drill: {
-    title: "Practise emptying this region", does: "Begin the drill",
-    means: "Every primary here whose policy allows drills is switched over to the best place elsewhere, a few at a time, and comes back by itself once all have left; nothing that was acknowledged is lost. Until then the region is closed.",
-    none: "No primary stands here: there is nothing to practise.",
+    title: "Evacuation drill", does: "Start drill",
+    means: "Switches over every primary in this region whose policy allows drills, a few at a time, then fails back automatically. No committed data is lost. The region is closed to promotions until the failback.",
+    none: "This region has no primaries to include in a drill.",
   },
   return: {
-    title: "Bring home", does: "Bring it home",
-    means: "What was moved out of this region is moved back, and only that, each cluster as soon as its old primary has caught up. The region is open from then on.",
-    none: "Nothing has to move: the region is only opened.",
+    title: "Fail back", does: "Fail back",
+    means: "Reopens the region and moves back only the primaries that left it. Each cluster switches over as soon as its former primary has caught up.",
+    none: "No primaries need to move. The region will only be reopened.",
   },
 };
 
 export class MoveOrder extends Reasoned {
   #kind;
   #region;
-  /** What is sent beside the reason. */
+  /** Request fields other than the reason. */
   #body = {};
-  /** Describes what would happen; null before that is known. */
+  /** Renders the preview; null while it is loading. */
   #foreseen = null;
   #domain = { name: "", regions: 1 };
 
@@ -108,8 +108,9 @@ export class MoveOrder extends Reasoned {
   }
 
   /**
-   * @param together whether it is about all regions that were emptied with this one
-   * @param domain the failure domain's name, and how many regions it has: more than one can be emptied together
+   * Opens the dialog.
+   * @param together whether to include all regions that were evacuated with this one
+   * @param domain the failure domain's name and number of regions
    */
   open(together, domain) {
     this.#body = together ? { failure_domain: true } : {};
@@ -118,7 +119,7 @@ export class MoveOrder extends Reasoned {
     this.#foresee();
   }
 
-  /** Also when another reach was chosen. */
+  /** Reloads the preview when the scope changes. */
   draw() {
     const reach = this.value("reach");
     const chosen = reach === "domain" ? { failure_domain: true } : {};
@@ -129,7 +130,7 @@ export class MoveOrder extends Reasoned {
     super.draw();
   }
 
-  /** The newest question counts. */
+  /** Responses to superseded requests are ignored. */
   async #foresee() {
     const asked = this.#body;
     this.#foreseen = null;
@@ -150,8 +151,8 @@ export class MoveOrder extends Reasoned {
     return this.#kind !== "return" && regions > 1 && h(
       "div",
       { class: "field wide" },
-      h("label", { for: `${this.#kind}-reach` }, "What is emptied"),
-      h("select", { name: "reach", id: `${this.#kind}-reach` }, h("option", { value: "region" }, `${this.#region} alone`), h("option", { value: "domain" }, `All ${regions} regions of the failure domain ${name}`)),
+      h("label", { for: `${this.#kind}-reach` }, "Scope"),
+      h("select", { name: "reach", id: `${this.#kind}-reach` }, h("option", { value: "region" }, `${this.#region} only`), h("option", { value: "domain" }, `All ${regions} regions in failure domain ${name}`)),
     );
   }
 
@@ -159,7 +160,7 @@ export class MoveOrder extends Reasoned {
     const { title, does, means } = ORDERS[this.#kind];
     return {
       title: `${title}: ${this.#region}${this.#body.failure_domain ? " with its failure domain" : ""}`, does, means, rest: this.#rest, body: this.#body,
-      fields: [this.#reach(), h("section", { class: "wide", "aria-live": "polite", "aria-label": "What would happen" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Asking what would become of each cluster …"))],
+      fields: [this.#reach(), h("section", { class: "wide", "aria-live": "polite", "aria-label": "Preview" }, this.#foreseen?.() ?? h("p", { class: "quiet" }, "Loading preview …"))],
     };
   }
 
@@ -168,7 +169,7 @@ export class MoveOrder extends Reasoned {
   }
 }
 
-/** @param none said where nothing would move */
+/** @param none the text shown if no cluster would move */
 export function foresight({ clusters, arriving, without_standby: bare, writes_wait: waiting }, none) {
   if (clusters.length === 0) return h("p", null, none);
   const stays = clusters.filter(({ blocked_by: why }) => why !== null);
@@ -176,10 +177,10 @@ export function foresight({ clusters, arriving, without_standby: bare, writes_wa
   return h(
     "div",
     { class: "foreseen" },
-    h("p", null, h("b", null, `${plural(clusters.length - stays.length, "cluster")} would move`), stays.length > 0 && `, ${stays.length} cannot now`, ".", more.length > 0 && ` Primaries that arrive: ${more.join(", ")}.`),
-    bare.length > 0 && h("p", { class: "doubt" }, `Without any other node afterwards: ${bare.join(", ")}.`),
-    waiting.length > 0 && h("p", { class: "doubt" }, `No write would be confirmed while the nodes there are off, for want of standbys: ${waiting.join(", ")}.`),
-    table("What would become of each cluster", ["Cluster", "To", "Outage", "At risk"], [...stays, ...clusters.filter((each) => !stays.includes(each))].map(expected)),
+    h("p", null, h("b", null, `${plural(clusters.length - stays.length, "cluster")} would move`), stays.length > 0 && `, ${stays.length} blocked`, ".", more.length > 0 && ` New primaries: ${more.join(", ")}.`),
+    bare.length > 0 && h("p", { class: "doubt" }, `Clusters left without a standby: ${bare.join(", ")}.`),
+    waiting.length > 0 && h("p", { class: "doubt" }, `Commits would block while this region's nodes are offline, because too few synchronous standbys remain: ${waiting.join(", ")}.`),
+    table("Preview by cluster", ["Cluster", "New primary", "Outage", "Data at risk"], [...stays, ...clusters.filter((each) => !stays.includes(each))].map(expected)),
   );
 }
 
@@ -188,9 +189,9 @@ const expected = ({ cluster, target, target_region: region, estimate, blocked_by
     "tr",
     { "data-cluster": cluster, "data-blocked": String(why !== null) },
     h("th", { scope: "row" }, cluster),
-    h("td", { "data-label": "To", "data-wide": true, class: "wraps" }, why === null ? `${target} (${region})` : h("span", null, badge({ word: "Stays", icon: "rejecting", tone: "warning" }), ` ${why}`)),
+    h("td", { "data-label": "New primary", "data-wide": true, class: "wraps" }, why === null ? `${target} (${region})` : h("span", null, badge({ word: "Blocked", icon: "rejecting", tone: "warning" }), ` ${why}`)),
     h("td", { "data-label": "Outage", title: estimate.reason }, why !== null ? "–" : estimate.duration_ms === null ? "unknown" : duration(estimate.duration_ms)),
-    h("td", { "data-label": "At risk" }, rpo({ new_primary: target, rpo_bytes: atRisk, loss_excluded: excluded })),
+    h("td", { "data-label": "Data at risk" }, rpo({ new_primary: target, rpo_bytes: atRisk, loss_excluded: excluded })),
   );
 
 const table = (label, columns, rows) =>
@@ -200,16 +201,15 @@ const table = (label, columns, rows) =>
     h("table", null, h("thead", null, h("tr", null, columns.map((name) => h("th", { scope: "col" }, name)))), h("tbody", null, rows)),
   );
 
-/** On its way, and stuck there: the reason, with what to do. */
+/** Returns why a moving cluster is blocked, or null. */
 function blockedBy({ state }, live) {
   const last = state === "MOVING" && live?.phases.at(-1);
   return last?.phase === "BLOCKED" ? last.reason : null;
 }
 
 /**
- * Each cluster of a move in a row, all on one axis of time; those that need somebody first.
- *
- * @param incidents that are told live
+ * Renders one row per cluster on a shared time axis. Clusters that need an operator come first.
+ * @param incidents the incidents in the live state
  */
 export function members({ move, outages }, incidents, now) {
   const outage = new Map(outages.map((each) => [each.cluster, each]));
@@ -218,15 +218,15 @@ export function members({ move, outages }, incidents, now) {
   const from = Date.parse(move.ordered_at);
   const axis = { from, lasting: Math.max(1, (move.ended_at ? Date.parse(move.ended_at) : now) - from) };
   return table(
-    "The clusters of this move",
-    ["Cluster", "State", "Primary", `Over ${duration(axis.lasting)}`, "Outage", "Lost", "What came of it"],
+    "Clusters in this operation",
+    ["Cluster", "State", "Primary", `Timeline (${duration(axis.lasting)})`, "Outage", "Data loss", "Result"],
     [...move.clusters].sort((a, b) => waits(b) - waits(a)).map((each) => member(move.kind, each, outage.get(each.cluster), live.get(each.incident), axis)),
   );
 }
 
 const WIDE = 1000;
 
-/** When a cluster was worked on, and for how much of that it took no writes. */
+/** Renders the bars for a cluster's processing time and write outage. */
 function course({ begun_at: begun, ended_at: ended }, { rto_ms: rto, writable_at: writable } = {}, { from, lasting }) {
   const x = (at) => Math.min(1, Math.max(0, (at - from) / lasting)) * WIDE;
   const bar = (name, start, end) => h("rect", { class: name, x: x(start).toFixed(1), width: Math.max(6, x(end) - x(start)).toFixed(1), height: 10 });
@@ -249,18 +249,18 @@ function member(kind, each, outage, live, axis) {
     { "data-key": cluster, "data-cluster": cluster, "data-state": state, class: state === "LEFT" || why !== null ? "row-warning" : null },
     h("th", { scope: "row" }, h("a", { href: clusterPath(cluster) }, cluster)),
     h("td", { "data-label": "State" }, h("span", null, badge(look(MEMBER, why === null ? state : "BLOCKED")), phase && h("span", { class: "quiet" }, ` ${phaseWord(phase)}`))),
-    h("td", { "data-label": "Primary", "data-wide": true }, h("span", null, primary ?? (state === "CAME_BACK" ? "unknown" : "none"), home && home !== primary && h("span", { class: "quiet" }, ` home: ${home}`))),
-    h("td", { "data-label": "When", "data-wide": true, title: begun }, course(each, outage, axis)),
+    h("td", { "data-label": "Primary", "data-wide": true }, h("span", null, primary ?? (state === "CAME_BACK" ? "unknown" : "none"), home && home !== primary && h("span", { class: "quiet" }, ` originally ${home}`))),
+    h("td", { "data-label": "Timeline", "data-wide": true, title: begun }, course(each, outage, axis)),
     h("td", { "data-label": "Outage" }, millis(outage?.rto_ms ?? live?.rto_ms), outage && isOut(outage) && " so far"),
-    h("td", { "data-label": "Lost" }, lost(outage)),
-    h("td", { "data-label": "What came of it", "data-wide": true, class: "wraps" }, h("span", null, (why ? `${why} ` : became(kind, each)) || (!incident && "–"), incident && h("a", { href: incidentPath(incident) }, "Incident"))),
+    h("td", { "data-label": "Data loss" }, lost(outage)),
+    h("td", { "data-label": "Result", "data-wide": true, class: "wraps" }, h("span", null, (why ? `${why} ` : became(kind, each)) || (!incident && "–"), incident && h("a", { href: incidentPath(incident) }, "Incident"))),
   );
 }
 
 const lost = (outage) => (outage?.writable_at ? rpo({ ...outage, new_primary: outage.cluster }) : "–");
 
-/** What is to be read beside the state, which says the rest. */
+/** Returns details that the status badge does not convey. */
 function became(kind, { state, home, said, replaced }) {
-  if (state === "WAITING" && !said && kind === "RETURN") return `Moves when ${home} has caught up, and as many standbys stream as its commits wait for.`;
+  if (state === "WAITING" && !said && kind === "RETURN") return `Waiting for ${home} to catch up and for enough synchronous standbys to stream.`;
   return said && (replaced || !["MOVING", "MOVED"].includes(state)) ? `${said} ` : "";
 }

@@ -1,4 +1,4 @@
-// Nodes as a table: of a cluster with the primary first, or of a region over all clusters.
+// Node table for the cluster and region pages.
 
 import { h, showList } from "../lib/dom.js";
 import { bytes, duration, since } from "../lib/format.js";
@@ -9,19 +9,19 @@ import { nodeLook } from "../lib/words.js";
 import { simulatedBadge } from "./simulations.js";
 
 const TOLD = [
-  ["Node", "", "What it is called, and what it said it is"],
+  ["Node", "", "Node name and last reported role"],
   ["State", "", ""],
   ["Place", "", ""],
-  ["Sync", "", "Whether commits on the primary wait for it: pg_stat_replication.sync_state"],
-  ["Lag", "number", "Write-ahead log of the primary that it has not replayed"],
-  ["Delay", "number", "How long ago the primary stood where it has replayed to"],
-  ["Sent", "number", "How far the primary has sent its write-ahead log to it"],
-  ["Written", "number", "How far it has handed it to its operating system"],
-  ["Flushed", "number", "How far it is on its disk"],
-  ["Replayed", "number", "How far it can be read; of a primary where it writes"],
-  ["Timeline", "number", "Counts promotions in the history of its data"],
-  ["Round trip", "number", "How long the last probe took"],
-  ["Seen", "number", "When it last answered"],
+  ["Sync", "", "Whether commits wait for this standby (pg_stat_replication.sync_state)"],
+  ["Lag", "number", "WAL not yet replayed by this standby"],
+  ["Delay", "number", "Time by which replay trails the primary"],
+  ["Sent", "number", "Last LSN sent to this standby"],
+  ["Written", "number", "Last LSN written by this standby"],
+  ["Flushed", "number", "Last LSN flushed to disk by this standby"],
+  ["Replayed", "number", "Last LSN replayed; for a primary, the current write LSN"],
+  ["Timeline", "number", "PostgreSQL timeline ID, which increases with each promotion"],
+  ["Round trip", "number", "Duration of the last probe"],
+  ["Last seen", "number", "Time since the last response"],
 ];
 
 /** @param place "Region" on the page of a cluster, "Cluster" on that of a region */
@@ -39,13 +39,13 @@ export function nodeTable(holder, place) {
     showList(body, entries, ({ node }) => node.id, ({ node, cluster }) => cluster ?? node, (entry) => row(entry, place, now));
 }
 
-/** What is wrong with each, and what helps: its state alone says too little, and a phone shows no title. */
+/** Lists the problems of unhealthy nodes as text, because touch devices show no tooltips. */
 export const troubles = (nodes) =>
   nodes
     .filter(({ state, detail }) => detail && ["warning", "failed"].includes(nodeLook(state).tone))
     .map(({ name, detail }) => h("p", null, h("b", null, name), `: ${detail}`));
 
-/** The primary first; the rest keep their places, so that the eye finds them again. */
+/** Sorts the primary first and keeps the other nodes in a stable order. */
 export const ordered = (cluster) => [...cluster.nodes].sort((a, b) => (b.name === cluster.primary) - (a.name === cluster.primary));
 
 function row({ node, cluster }, place, now) {
@@ -66,13 +66,13 @@ function row({ node, cluster }, place, now) {
     lsn("Replayed", node.replayed),
     number("Timeline", node.timeline === null ? "–" : String(node.timeline)),
     number("Round trip", duration(node.round_trip_ms)),
-    // Of the past it is known only where a sample tells.
-    number("Seen", asOf() && !node.last_answer_at ? "–" : since(node.last_answer_at, now)),
+    // A historical view has this value only if a sample exists.
+    number("Last seen", asOf() && !node.last_answer_at ? "–" : since(node.last_answer_at, now)),
   );
 }
 
-/** A node that is down still has the role that it last told. */
-export const role = (cluster, { name, role: told }) => (told === "primary" && name !== cluster.primary ? "was primary" : told);
+/** A node that is down keeps its last reported role. */
+export const role = (cluster, { name, role: told }) => (told === "primary" && name !== cluster.primary ? "former primary" : told);
 
 const number = (label, content) => h("td", { class: "number", "data-label": label }, content);
 const lsn = (label, value) => h("td", { class: "number", "data-label": label, "data-wide": true }, value ? h("code", null, value) : "–");

@@ -1,12 +1,12 @@
-// Who watches a cluster, and what each of them makes of it: one that alone has lost a node has a problem of its own.
+// Lists each instance's view of a cluster, which reveals connectivity problems of a single instance.
 
 import { h, showList } from "../lib/dom.js";
 import { plural, since } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { diagnosisLook } from "../lib/words.js";
 
-const LOST = { word: "Not heard", icon: "stale", tone: "stale" };
-const SILENT = { word: "Not told", icon: "unknown", tone: "unknown" };
+const LOST = { word: "Unresponsive", icon: "stale", tone: "stale" };
+const SILENT = { word: "No data", icon: "unknown", tone: "unknown" };
 
 export function observers(holder, all, cluster, now) {
   showList(holder, all, ({ name, started_at }) => `${name} ${started_at}`, (each) => each, (each) => line(each, cluster, now));
@@ -18,8 +18,8 @@ function line(observer, cluster, now) {
     "li",
     { "data-observer": observer.name },
     h("strong", null, observer.name),
-    observer.here && h("span", { class: "quiet" }, " tells you this"),
-    observer.leads && h("span", { class: "quiet" }, " leads"),
+    observer.here && h("span", { class: "quiet" }, " (this instance)"),
+    observer.leads && h("span", { class: "quiet" }, " leader"),
     " ",
     badge(look(observer, sees)),
     " ",
@@ -32,11 +32,11 @@ function look(observer, sees) {
   return sees ? diagnosisLook(sees.diagnosis) : SILENT;
 }
 
-/** Ages are left out while all is well: they would change every second and say nothing. */
+/** Ages are shown only for unresponsive instances, to avoid constant updates. */
 function said(observer, sees, now) {
-  if (observer.lost) return ["last heard ", since(observer.heard_at, now)];
-  if (!sees) return "runs, and does not share what it sees";
+  if (observer.lost) return ["last seen ", since(observer.heard_at, now)];
+  if (!sees) return "no monitoring data received";
   if (sees.unusable.length === 0) return sees.evidence;
   const nodes = sees.unusable.map(({ node, kind }) => `${node} (${kind.toLowerCase().replaceAll("_", " ")})`);
-  return `cannot use ${plural(nodes.length, "node")}: ${nodes.join(", ")}`;
+  return `${plural(nodes.length, "node")} unavailable: ${nodes.join(", ")}`;
 }

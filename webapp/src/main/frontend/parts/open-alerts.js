@@ -1,15 +1,15 @@
-// Open alerts on every page: how many in the navigation, and those of a cluster on its own page.
+// Tracks open alerts for the navigation badge and the cluster page.
 
 import { h } from "../lib/dom.js";
 import { plural } from "../lib/format.js";
 import { ask } from "../lib/links.js";
 import { one } from "./alerts.js";
 
-/** By id. They are asked for once; what opens and ends from then on every page hears as an event. */
+/** Open alerts by id. Loaded once, then updated from events. */
 let open = new Map();
-/** What was heard while an answer was under way, which may not know of it; null while none is. */
+/** Events received during a request, to reapply to its response; null if no request is running. */
 let meanwhile = null;
-/** Whether to ask once more after that answer. */
+/** Whether to reload after the current request. */
 let again = false;
 /** The cluster whose alerts the page shows in full; null while it only counts. */
 let own = null;
@@ -23,7 +23,7 @@ export function heardOfAlerts({ type, event }, past, soon) {
   meanwhile?.push(event);
   happened(event);
   soon();
-  // An event says neither what to do nor who was told.
+  // Events contain neither the remedy nor the notified channels.
   return concernsOwn(event) ? load() : undefined;
 }
 
@@ -43,27 +43,27 @@ async function load(past = null) {
     open = new Map(answer.open.map((alert) => [alert.id, alert]));
     meanwhile.forEach(happened);
   } catch {
-    // They are asked for again when the page is told everything anew.
+    // Retried on the next snapshot.
   }
   meanwhile = null;
   changed();
   if (again) await load(past);
 }
 
-/** Beside the link to them. */
+/** Renders the count in the navigation. */
 export function openAlerts() {
   const critical = [...open.values()].some(({ severity }) => severity === "CRITICAL");
   return open.size > 0 && h("span", { class: `open-alerts tone-${critical ? "failed" : "warning"}`, title: `${plural(open.size, "alert")} open` }, String(open.size), h("span", { class: "unseen" }, " open"));
 }
 
-/** For the page of that cluster: its alerts, once there are any. */
+/** Renders a cluster's open alerts, if any. */
 export function alertsOf(cluster, now) {
   own = cluster;
   const all = [...open.values()].filter((alert) => alert.cluster === cluster);
   return all.length > 0 && h("section", { class: "card", "aria-labelledby": "alerts-title" }, h("h2", { id: "alerts-title" }, plural(all.length, "open alert")), h("ul", { class: "findings" }, all.map((alert) => one(alert, now))));
 }
 
-/** What the buttons of {@link alertsOf} go by. */
+/** Data source for the buttons of {@link alertsOf}. */
 export const asked = {
   get answer() {
     return { open: [...open.values()] };

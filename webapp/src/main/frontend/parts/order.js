@@ -1,4 +1,4 @@
-// Orders, each by a dialog of its own: what would happen, what forbids it, why it is wanted, how it goes on.
+// Operation dialogs: preview, blockers, overrides, reason and progress.
 
 import { h, on, place, show } from "../lib/dom.js";
 import { badge } from "../lib/icons.js";
@@ -10,34 +10,34 @@ import { remedies } from "./remedies.js";
 
 const standbys = ({ nodes, primary }) => nodes.filter(({ name }) => name !== primary);
 
-/** targets: who can be named; any: whether nobody has to be. */
+/** targets: the selectable nodes; any: whether the target is optional. */
 const KINDS = {
   switchover: {
     title: "Switch over", does: "SWITCH_OVER", style: "button strong", targets: standbys, any: true,
-    means: "The primary stops taking writes, the new one receives everything, then it is promoted. Nothing that was acknowledged is lost; when it does not work out the primary takes writes again.",
+    means: "The primary stops accepting writes, and the standby catches up and is promoted. No committed data is lost. If the switchover fails, the primary accepts writes again.",
   },
   drill: {
     title: "Drill", does: "SWITCH_OVER", style: "button strong", targets: standbys, any: true,
-    means: "A switchover there, and back by itself once the old primary streams again: writers are kept away twice, for about as long as by any switchover. Nothing that was acknowledged is lost. Its incidents are marked as drills.",
+    means: "Switches over, then switches back automatically once the former primary is streaming. Writes are interrupted twice, as in any switchover. No committed data is lost. The incidents are marked as drills.",
   },
   failover: {
-    title: "Fail over by force", does: "FAIL_OVER", style: "button danger", targets: standbys, any: true,
-    means: "A standby is promoted in the primary's place. What only the primary has is lost, and the primary is fenced when it returns.",
+    title: "Force failover", does: "FAIL_OVER", style: "button danger", targets: standbys, any: true,
+    means: "Promotes a standby. Data that exists only on the current primary is lost. The former primary is fenced when it returns.",
   },
   adopt: {
-    title: "Name the primary", does: "ADOPT", style: "button danger", targets: ({ nodes }) => nodes.filter(({ state }) => ["PRIMARY", "STRAY", "FENCED"].includes(state)),
-    means: "The node you name is the primary from now on, and others that take writes are fenced: whose rows count is for you to say. One that was fenced can be named while nobody takes writes.",
+    title: "Designate primary", does: "ADOPT", style: "button danger", targets: ({ nodes }) => nodes.filter(({ state }) => ["PRIMARY", "STRAY", "FENCED"].includes(state)),
+    means: "Select the node whose data you want to keep. It becomes the primary, and all other nodes that accept writes are fenced. You can select a fenced node only while no node accepts writes.",
   },
   "commit-alone": {
-    title: "Go on without a standby", does: "RELEASE", style: "button danger",
-    means: "The primary confirms what clients write although no standby holds it, also to those that wait now. If it dies before a standby streams again, that is lost. Have commits wait again when the standbys are back: “Could we act now?” on this page says how.",
+    title: "Commit without a standby", does: "RELEASE", style: "button danger",
+    means: "Turns off synchronous replication and releases waiting commits. If the primary fails before a standby catches up, those commits are lost. Turn synchronous replication back on when the standbys return; the readiness checks on this page explain how.",
   },
 };
 
-/** What would happen changes while somebody reads and writes. */
+/** Refresh interval of the preview. */
 const AGAIN_MS = 2_500;
 
-/** So long an answer is waited for before the same is asked again. */
+/** Timeout before an unanswered preview request is repeated. */
 const PATIENCE_MS = 15_000;
 
 export class Order {
@@ -50,15 +50,16 @@ export class Order {
   #refused = null;
   #placing = null;
   #asked = 0;
-  /** The newest question that was answered. */
+  /** Sequence number of the last answered request. */
   #answeredLast = 0;
   #askedAt = 0;
-  /** What the reader lifts, with the obstacle that it was: once lifted, the decision names it no more. */
+  /** Overridden blockers. They are kept here because the dry run no longer lists them. */
   #lifted = new Map();
 
   /**
-   * @param cluster tells the cluster as it is now
-   * @param elsewhere tells the names of other clusters that may take over
+   * Creates the dialog.
+   * @param cluster returns the current cluster state
+   * @param elsewhere returns the names of standby clusters that can take over
    */
   constructor(kind, cluster, elsewhere = () => []) {
     this.#kind = kind;
@@ -71,16 +72,15 @@ export class Order {
     on("change", "[name=override]", (box) => this.#lift(box), this.#dialog);
     on("input", "[name=reason], [name=confirm]", () => this.#draw(), this.#dialog);
     on("click", "[data-do=order]", () => this.#place(), this.#dialog);
-    // Another order has a dialog of its own; whoever resumes a cluster comes back to this one.
+    // Another operation replaces this dialog. A prerequisite such as resuming leaves it open.
     on("click", "[data-instead]", () => this.#dialog.close(), this.#dialog);
     on("submit", "form", (form, event) => event.preventDefault(), this.#dialog);
     setInterval(() => this.#dialog.open && this.#isAnswered() && this.#rehearse(), AGAIN_MS);
   }
 
   /**
-   * An order that is under way, or may be, is shown again; there is a form for the next one when it is over.
-   *
-   * @param node the name of the standby that is chosen at first; without it the best one is
+   * Shows the operation in progress, or a new form if there is none.
+   * @param node the standby to preselect; by default the best one
    */
   open(node = "") {
     if (!this.#placing?.underWay) this.#begin();
@@ -121,18 +121,18 @@ export class Order {
     this.#rehearse();
   }
 
-  /** What stands in the way, lifted or not, each once. */
+  /** Returns all blockers, including overridden ones. */
   #obstacles() {
     const rest = this.#decision.obstacles.filter(({ lift }) => !this.#lifted.has(lift));
     return [...this.#lifted.values(), ...rest];
   }
 
-  /** On a slow network each question would be overtaken by the next one, and none ever be answered. */
+  /** Polling waits for each response. Otherwise every request on a slow network would be superseded. */
   #isAnswered() {
     return this.#answeredLast === this.#asked || performance.now() - this.#askedAt > PATIENCE_MS;
   }
 
-  /** The newest question counts: an answer to an older one is not shown. */
+  /** Responses to superseded requests are ignored. */
   async #rehearse() {
     if (this.#placing.pending || this.#placing.operation) return;
     const asked = ++this.#asked;
@@ -165,14 +165,14 @@ export class Order {
     this.#placing.follow(() => this.#dialog.open, () => this.#draw());
   }
 
-  /** An order that may be under way can be sent again, whatever would be decided by now. */
+  /** A pending request can always be resent, regardless of the current preview. */
   #ready() {
     if (this.#placing.pending) return true;
     const named = this.#kind !== "failover" || this.#value("confirm") === this.#cluster().name;
     return named && this.#value("reason") !== "" && !this.#refused && this.#allowed();
   }
 
-  /** It would be done, and whoever orders it has taken upon them what speaks against it. */
+  /** Returns whether the dry run succeeded with no remaining blockers. */
   #allowed() {
     return this.#decision?.outcome === this.#words.does && this.#decision.obstacles.length === 0;
   }
@@ -196,65 +196,65 @@ export class Order {
     if (button) button.disabled = !this.#ready();
   }
 
-  /** Why the button cannot be pressed yet, where that is for the reader to change. */
+  /** Lists the input that is still required. */
   #missing() {
     if (this.#placing.pending || this.#refused || !this.#decision) return [];
     if (this.#decision.obstacles.some(({ lift }) => !lift)) return [];
     return [
-      this.#decision.obstacles.some(({ lift }) => lift) && "what you take upon yourself",
-      this.#kind === "failover" && this.#value("confirm") !== this.#cluster().name && "the cluster's name",
-      this.#value("reason") === "" && "a reason",
+      this.#decision.obstacles.some(({ lift }) => lift) && "override confirmation",
+      this.#kind === "failover" && this.#value("confirm") !== this.#cluster().name && "cluster name",
+      this.#value("reason") === "" && "reason",
     ].filter(Boolean);
   }
 
   #told() {
     const { operation, refusal } = this.#placing;
-    return [progress(operation, incidentPath), refusal && h("p", { class: "rest doubt", role: "alert" }, `${refusal.message} The order stands; this is how far it was.`)];
+    return [progress(operation, incidentPath), refusal && h("p", { class: "rest doubt", role: "alert" }, `${refusal.message} The operation was not canceled. This is its last known status.`)];
   }
 
   #asks() {
     const { means } = this.#words;
-    return h("form", { class: "fields" }, h("p", { class: "quiet wide" }, means), this.#fields(), h("section", { class: "wide rehearsed", "aria-live": "polite", "aria-label": "What would happen" }, this.#answered(), !this.#placing.pending && this.#rehearsed()), this.#end());
+    return h("form", { class: "fields" }, h("p", { class: "quiet wide" }, means), this.#fields(), h("section", { class: "wide rehearsed", "aria-live": "polite", "aria-label": "Preview" }, this.#answered(), !this.#placing.pending && this.#rehearsed()), this.#end());
   }
 
-  /** What came of the press of the button, unless it is under way. */
+  /** Renders the submission status or error. */
   #answered() {
     const { pending, refusal, unknown } = this.#placing;
-    if (!refusal) return pending && h("p", { class: "quiet" }, "Ordering …");
-    const told = unknown ? `${refusal.message} It is unknown whether this was ordered. Press the button again: that is safe, the same order is carried out only once.` : `Not ordered: ${refusal.message}`;
+    if (!refusal) return pending && h("p", { class: "quiet" }, "Submitting …");
+    const told = unknown ? `${refusal.message} The request may have been received. It is safe to submit it again: the operation runs only once.` : `Request rejected: ${refusal.message}`;
     return h("p", { class: "ui-messages-error", role: "alert" }, told);
   }
 
-  /** What was sent can be sent again, not changed. */
+  /** Fields are locked while a request is pending. */
   #fields() {
     const cluster = this.#cluster();
     const { name } = cluster;
     const { pending } = this.#placing;
     const { targets, any } = this.#words;
     return [
-      targets && field("target", "New primary", h("select", { name: "target", id: `${this.#kind}-target`, disabled: pending }, any && h("option", { value: "" }, "The best one"), targets(cluster).map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)), this.#elsewhere().map((other) => h("option", { value: other }, `the standby cluster ${other}`))), this.#wrong("target"), this.#kind),
-      this.#kind === "failover" && field("confirm", `Type ${name}, so that the right cluster is meant`, h("input", { name: "confirm", id: `${this.#kind}-confirm`, autocomplete: "off", spellcheck: "false", readonly: pending }), null, this.#kind),
-      h("div", { class: "field wide" }, h("label", { for: `${this.#kind}-reason` }, "Reason (required; it is recorded)"), h("textarea", { name: "reason", id: `${this.#kind}-reason`, rows: "2", required: true, readonly: pending }), this.#wrong("reason")),
+      targets && field("target", "New primary", h("select", { name: "target", id: `${this.#kind}-target`, disabled: pending }, any && h("option", { value: "" }, "Best available standby"), targets(cluster).map((node) => h("option", { value: node.name }, `${node.name} (${node.region})`)), this.#elsewhere().map((other) => h("option", { value: other }, `Standby cluster ${other}`))), this.#wrong("target"), this.#kind),
+      this.#kind === "failover" && field("confirm", `Type ${name} to confirm`, h("input", { name: "confirm", id: `${this.#kind}-confirm`, autocomplete: "off", spellcheck: "false", readonly: pending }), null, this.#kind),
+      h("div", { class: "field wide" }, h("label", { for: `${this.#kind}-reason` }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: `${this.#kind}-reason`, rows: "2", required: true, readonly: pending }), this.#wrong("reason")),
     ];
   }
 
   #rehearsed() {
     if (this.#refused && this.#refused.errors.length === 0) return [h("p", { class: "ui-messages-error", role: "alert" }, this.#refused.message)];
-    if (!this.#decision) return [h("p", { class: "quiet" }, "Asking what would happen …")];
+    if (!this.#decision) return [h("p", { class: "quiet" }, "Loading preview …")];
     const decision = this.#decision;
     const allowed = this.#allowed();
     return [
-      h("p", null, badge(allowed ? { word: "Possible now", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "as it stands")),
-      // Why it is not possible stands with the ways past it.
+      h("p", null, badge(allowed ? { word: "Ready", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
+      // The reasons for a refusal are listed with the blockers.
       allowed && decision.would_promote && h("p", { class: "quiet" }, decision.reason),
       allowed && decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),
-      ...(list("In the way", this.#obstacles(), (obstacle) => this.#obstacle(obstacle)) || []),
-      // Positions go on all the time: nobody wants to hear each.
-      h("div", { "aria-live": "off" }, list("Candidates, the best first", decision.candidates, candidate)),
+      ...(list("Blocked by", this.#obstacles(), (obstacle) => this.#obstacle(obstacle)) || []),
+      // LSNs change constantly, so screen readers must not announce them.
+      h("div", { "aria-live": "off" }, list("Candidates (best first)", decision.candidates, candidate)),
     ];
   }
 
-  /** What may be lifted is a box that says the risk; of anything else the acts are named that help. */
+  /** Renders a blocker with its remedies and, if allowed, an override checkbox that states the risk. */
   #obstacle(obstacle) {
     const { lift, reason, risk } = obstacle;
     const why = h("p", null, reason[0].toUpperCase(), reason.slice(1), ".");
@@ -262,7 +262,7 @@ export class Order {
     const at = [...this.#lifted.keys()].indexOf(lift);
     return [
       why,
-      h("label", { class: "lift" }, h("input", { type: "checkbox", name: "override", value: lift, checked: at >= 0 }), h("span", null, h("b", null, "Do it all the same. "), risk)),
+      h("label", { class: "lift" }, h("input", { type: "checkbox", name: "override", value: lift, checked: at >= 0 }), h("span", null, h("b", null, "Override this check. "), risk)),
       ...remedies(obstacle, this.#cluster()),
       at >= 0 && this.#wrong(`override[${at}]`),
     ];
@@ -270,7 +270,7 @@ export class Order {
 
   #end() {
     const missing = this.#missing();
-    return h("div", { class: "buttons wide" }, missing.length > 0 && h("span", { class: "quiet", "data-key": "missing" }, `Still missing: ${missing.join(", ")}`), h("button", { type: "submit", class: this.#words.style, "data-do": "order" }, this.#words.title), h("button", { type: "button", class: "button", "data-do": "close" }, "Cancel"));
+    return h("div", { class: "buttons wide" }, missing.length > 0 && h("span", { class: "quiet", "data-key": "missing" }, `Required: ${missing.join(", ")}`), h("button", { type: "submit", class: this.#words.style, "data-do": "order" }, this.#words.title), h("button", { type: "button", class: "button", "data-do": "close" }, "Cancel"));
   }
 }
 

@@ -1,40 +1,39 @@
-// The events of one stream from before this page was opened, joined with those that are pushed.
+// Merges a stream's stored events with live ones.
 
 import { ask } from "../lib/links.js";
 
 const PAGES = 10;
-/** Places are counted over all streams: what came shortly after an event stands at most so many behind it. */
+/** Cursor margin for events shortly after an incident. Positions are counted across all streams. */
 const SHORTLY = 500;
 
 export class Past {
   #stream;
   #changed;
   #events = [];
-  /** Why not all that was asked for is there; null when it is. */
-  missing = "Asking for what happened …";
+  /** Why the events are incomplete, or null. */
+  missing = "Loading events …";
 
-  /** @param load asks for what is wanted; by default for the newest page */
+  /** @param load fetches the events; by default the newest page */
   constructor(stream, changed, load = () => this.#load({ stream })) {
     this.#stream = stream;
     this.#changed = changed;
     load(this).catch((refusal) => {
-      // Without history what is pushed is shown alone.
+      // If the history is unavailable, only live events are shown.
       this.missing &&= refusal.message;
       changed();
     });
   }
 
   /**
-   * All events of an incident, however long ago it was, and those of its cluster around it.
-   *
-   * @param margin so long before and after it, in ms
+   * Loads all events of an incident, and nearby events of its cluster.
+   * @param margin time before and after the incident, in ms
    */
   static of({ id, cluster, started_at: start, ended_at: end }, margin, changed) {
     const stream = `cluster:${cluster}`;
     return new Past(stream, changed, async (past) => {
       await past.#load({ correlation: id }, -Infinity);
       past.missing = null;
-      // What people noted later belongs to it as well, and stands far from it.
+      // Skips notes that were added after the incident ended.
       const last = end && past.#events.find((event) => event.position && event.incident === id && Date.parse(event.at) <= Date.parse(end));
       const cursor = last ? last.position + SHORTLY : Infinity;
       // A cursor beyond the newest event is refused.
@@ -65,7 +64,7 @@ export class Past {
     const known = new Set(this.#events.map(({ id }) => id));
     const fresh = events.filter(({ id }) => !known.has(id));
     if (fresh.length === 0) return;
-    // Ids are UUIDv7: their order is that of time.
+    // UUIDv7 ids sort by time.
     this.#events = [...fresh, ...this.#events].sort((a, b) => (a.id < b.id ? 1 : -1));
   }
 }

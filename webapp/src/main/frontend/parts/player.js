@@ -1,4 +1,4 @@
-// A slider over a stretch of a cluster's past: what was seen at each moment, played at several speeds.
+// Replay control for a cluster's recorded state, with a slider and several speeds.
 
 import { h, on, show } from "../lib/dom.js";
 import { clock, duration, utc } from "../lib/format.js";
@@ -8,7 +8,7 @@ import { advanced, SPEEDS, stateAt } from "../lib/playback.js";
 import { diagnosisLook } from "../lib/words.js";
 import { topology } from "./topology.js";
 
-/** What one press of an arrow key moves by. */
+/** Slider step for the arrow keys. */
 const STEP_MS = 100;
 const DAY_MS = 86_400_000;
 const WIDE = 1000;
@@ -35,7 +35,7 @@ export class Player {
     const length = Math.min(end, Date.now(), this.#from + DAY_MS) - this.#from;
     // The slider's end has to be one of its steps.
     this.#to = this.#from + Math.ceil(length / STEP_MS) * STEP_MS;
-    // What still runs is not to be taken for the calm before it.
+    // An active incident opens at its latest state, so that it does not appear healthy.
     this.#at = incident.ended_at ? this.#from : this.#to;
     this.#load();
   }
@@ -49,7 +49,7 @@ export class Player {
       return;
     }
     if (this.#played.frames.length === 0) {
-      show(this.#holder, h("p", { class: "nothing" }, "Nothing was recorded of what was seen then."));
+      show(this.#holder, h("p", { class: "nothing" }, "No cluster state was recorded for this period."));
       return;
     }
     this.#build();
@@ -58,8 +58,8 @@ export class Player {
 
   #build() {
     this.#holder.replaceChildren(
-      h("div", { class: "controls" }, h("button", { type: "button", class: "button strong", "data-do": "play" }, "Play"), this.#speeds(), h("span", { class: "at" }), h("a", { class: "moment-link" }, "See the cluster's page as of this moment")),
-      h("input", { type: "range", min: 0, max: this.#to - this.#from, step: STEP_MS, value: this.#at - this.#from, "aria-label": "Moment of the incident" }),
+      h("div", { class: "controls" }, h("button", { type: "button", class: "button strong", "data-do": "play" }, "Play"), this.#speeds(), h("span", { class: "at" }), h("a", { class: "moment-link" }, "View the cluster at this time")),
+      h("input", { type: "range", min: 0, max: this.#to - this.#from, step: STEP_MS, value: this.#at - this.#from, "aria-label": "Replay position" }),
       this.#marks(),
       h("div", { class: "scene" }),
     );
@@ -73,7 +73,7 @@ export class Player {
       h("label", null, h("input", { type: "radio", name: "speed", value: speed, checked: speed === this.#speed }), `${speed}×`)));
   }
 
-  /** Where phases were reached; who cannot see them reads them above. */
+  /** Renders phase markers. Screen readers use the phase list instead. */
   #marks() {
     const length = this.#to - this.#from;
     return h("svg", { class: "marks", viewBox: `0 0 ${WIDE} 12`, preserveAspectRatio: "none", "aria-hidden": "true" }, this.#phases.map(({ phase, at }) => {
@@ -121,7 +121,7 @@ export class Player {
     show(find("[data-do=play]"), this.#playing ? "Pause" : "Play");
     show(find(".at"), h("time", { datetime: new Date(at).toISOString(), title: utc(at) }, clock(at, true)), ` · ${duration(at - this.#from)} of ${duration(this.#to - this.#from)}`);
     find(".moment-link").setAttribute("href", `${clusterPath(this.#cluster)}?at=${new Date(at).toISOString()}`);
-    show(find(".scene"), cluster ? scene(cluster, look) : h("p", { class: "nothing" }, "Nothing was recorded of this moment."));
+    show(find(".scene"), cluster ? scene(cluster, look) : h("p", { class: "nothing" }, "No cluster state was recorded at this time."));
   }
 }
 

@@ -1,31 +1,31 @@
-// How an order goes on, step by step.
+// Renders the status and steps of an operation.
 
 import { h } from "../lib/dom.js";
 import { clock, utc } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 
 const STATES = {
-  AWAITS_APPROVAL: ["Waits for a second person", "stale", "stale"],
+  AWAITS_APPROVAL: ["Awaiting approval", "stale", "stale"],
   DENIED: ["Denied", "rejecting", "warning"],
   WAITING: ["Waiting", "stale", "stale"],
   RUNNING: ["Running", "starting", "primary"],
   COMPLETED: ["Completed", "healthy", "good"],
   REFUSED: ["Refused", "rejecting", "warning"],
-  ABANDONED: ["Given up", "rejecting", "failed"],
+  ABANDONED: ["Aborted", "rejecting", "failed"],
   EXPIRED: ["Expired", "stale", "warning"],
 };
 
-/** What a step does, for people who have not read the code. */
+/** Step descriptions. */
 const STEPS = {
-  QUIESCE: "take the writers away from the primary", CUT: "cut from the old primary", PROMOTE: "make it the primary",
-  REPOINT: "let it stream from the new primary", PROVE: "prove it with a real write", PUBLISH: "name it as the primary",
-  RESTORE: "give back its upstream", RELEASE: "let it take writes again", FENCE: "make it refuse writes", LIFT: "let it take writes again",
-  UNFENCE: "let it take writes again",
+  QUIESCE: "stop client writes", CUT: "detach from the former primary", PROMOTE: "promote to primary",
+  REPOINT: "replicate from the new primary", PROVE: "verify with a test write", PUBLISH: "route clients to this node",
+  RESTORE: "restore primary_conninfo", RELEASE: "accept writes again", FENCE: "reject writes", LIFT: "accept writes again",
+  UNFENCE: "accept writes again",
 };
 
 function underWay({ state, approval }) {
-  if (state === "AWAITS_APPROVAL") return `waits for a second person until ${clock(approval.until)}: ${approval.loss}`;
-  return state === "WAITING" ? "the observer that leads begins in a moment" : "under way";
+  if (state === "AWAITS_APPROVAL") return `Another user must approve by ${clock(approval.until)}: ${approval.loss}`;
+  return state === "WAITING" ? "Queued for the leader instance" : "In progress";
 }
 
 export function progress(operation, incidentPath) {

@@ -1,4 +1,4 @@
-// Charts over any stretch of time, from the samples that are kept: which one stands in the address.
+// Charts of stored samples over a selectable time range, which is kept in the URL.
 
 import uPlot from "uplot";
 import { colour, onTheme } from "../lib/colours.js";
@@ -12,27 +12,27 @@ import { drawn, HEIGHT } from "./charts.js";
 
 /** About one for two pixels of a wide screen. */
 const POINTS = 400;
-/** More lines than these nobody tells apart. */
+/** More lines than this are hard to distinguish. */
 const MOST_LINES = 8;
-/** How often what ends now is asked for again, at most. */
+/** Refresh interval for relative ranges. */
 const AGAIN_MS = 15_000;
-/** While the charts draw themselves, only what stands beside them is asked for. */
+/** Refresh interval for annotations while the live charts are shown. */
 const LIVE_AGAIN_MS = 60_000;
-/** The last ten minutes, which are drawn as they come. */
+/** Time span of the live charts. */
 const LIVE_MS = 600_000;
 const DAY_S = 86_400;
 
 const greatest = (field) => (point) => point[field]?.max ?? null;
 
 const CHARTS = [
-  { title: "Delay of replay", of: greatest("lag_ms"), value: duration },
+  { title: "Replay delay", of: greatest("lag_ms"), value: duration },
   { title: "Lag in bytes", of: greatest("lag_bytes"), value: bytes },
-  { title: "Round trip of a probe", of: greatest("latency_ms"), value: duration },
-  { title: "Write-ahead log, a second", of: greatest("wal_rate"), value: bytes },
+  { title: "Probe round trip", of: greatest("latency_ms"), value: duration },
+  { title: "WAL per second", of: greatest("wal_rate"), value: bytes },
 ];
 
 const MARKS = {
-  FAILOVER: ["Failover", "failed"], SWITCHOVER: ["Switchover", "primary"], TROUBLE: ["Trouble", "warning"],
+  FAILOVER: ["Failover", "failed"], SWITCHOVER: ["Switchover", "primary"], TROUBLE: ["Problem", "warning"],
   PAUSE: ["Automatic actions", "idle"], MAINTENANCE: ["Maintenance", "idle"], RESTART: ["Restart", "warning"],
 };
 
@@ -53,10 +53,11 @@ export class RangeCharts {
   #turn = 0;
 
   /**
-   * @param options.own tells whose charts these are: [{ cluster, node }]
-   * @param options.live is what draws the last ten minutes as they come, hidden while another stretch is shown; without it an hour is shown first
-   * @param options.now the moment at which moving stretches end
-   * @param options.past whether that moment stands still
+   * Creates the charts.
+   * @param options.own returns the nodes to show: [{ cluster, node }]
+   * @param options.live the live charts element, hidden for other ranges; without it the default range is one hour
+   * @param options.now returns the end time of relative ranges
+   * @param options.past whether this is a historical view
    */
   constructor(holder, { own, live = null, now, past = false }) {
     this.#holder = holder;
@@ -84,7 +85,7 @@ export class RangeCharts {
     this.#read();
   }
 
-  /** Whoever is shown may have changed, and whom they can be compared with. */
+  /** Reloads if the displayed or comparable nodes changed. */
   draw(clusters) {
     const known = JSON.stringify([this.#own(), clusters.map(({ name, nodes }) => [name, nodes.length])]);
     if (known === this.#known) return;
@@ -99,13 +100,13 @@ export class RangeCharts {
 
   #read() {
     this.#range = asked(location.search, this.#now()) ?? (this.#live ? null : named("hour", this.#now()));
-    // What was pressed shows at once, its samples when they come.
+    // Updates the controls without waiting for the samples.
     this.#draw();
     this.#load();
   }
 
   #go(range) {
-    // What was typed belongs to the stretch before.
+    // Clears input left from the previous range.
     for (const form of this.#holder.querySelectorAll("form")) form.reset();
     history.pushState(null, "", `?${written(location.search, range)}${location.hash}`);
     this.#read();
@@ -120,7 +121,7 @@ export class RangeCharts {
 
   #between({ elements }) {
     const [from, to] = ["from", "to"].map((name) => Date.parse(typed(elements[name].value, setting("zone")) ?? ""));
-    this.#refused = from < to ? null : "The first moment must be before the second.";
+    this.#refused = from < to ? null : "The start time must be before the end time.";
     if (this.#refused) this.#draw();
     else this.#go({ name: null, from, to });
   }
@@ -128,7 +129,7 @@ export class RangeCharts {
   #add(input) {
     const wanted = input.value.trim();
     const there = this.#nodesOf(wanted).length > 0;
-    this.#refused = there ? null : `There is no cluster or node called ${wanted || "so"}: write a cluster, or CLUSTER/NODE.`;
+    this.#refused = there ? null : `${wanted ? `There is no cluster or node called ${wanted}. ` : ""}Enter CLUSTER or CLUSTER/NODE.`;
     if (!there) return this.#draw();
     input.value = "";
     this.#compare((others) => [...new Set([...others, wanted])]);
@@ -139,7 +140,7 @@ export class RangeCharts {
     const others = change(this.#others);
     address.delete("with");
     for (const other of others) address.append("with", other);
-    // What is compared is compared over some time: the last ten minutes are drawn for one cluster alone.
+    // Live charts show only one cluster, so a comparison switches to the last hour.
     const range = this.#range ?? (others.length > 0 ? named("hour", this.#now()) : null);
     history.pushState(null, "", `?${written(address, range)}${location.hash}`);
     this.#read();
@@ -185,7 +186,7 @@ export class RangeCharts {
     if (!this.#range || this.#range.name) this.#timer = setTimeout(() => this.#again(), this.#range ? AGAIN_MS : LIVE_AGAIN_MS);
   }
 
-  /** What nobody looks at is asked for when somebody does. */
+  /** Postpones the refresh while the page is hidden or frozen. */
   #again() {
     if (this.past) return;
     if (document.hidden || document.body.classList.contains("frozen")) this.#timer = setTimeout(() => this.#again(), AGAIN_MS);
@@ -207,12 +208,12 @@ export class RangeCharts {
     return h(
       "div",
       { class: "ranges", "data-key": "controls" },
-      h("div", { class: "choices", role: "group", "aria-label": "How much time" }, choices.map(([name, word]) => h("button", { type: "button", class: "button", "data-range": name, "aria-pressed": String(name === chosen) }, word))),
-      h("div", { class: "choices", role: "group", "aria-label": "Move in time" }, [["earlier", "Earlier"], ["later", "Later"], ["closer", "Zoom in"], ["wider", "Zoom out"]].map(([move, word]) => h("button", { type: "button", class: "button", "data-move": move }, word))),
+      h("div", { class: "choices", role: "group", "aria-label": "Time range" }, choices.map(([name, word]) => h("button", { type: "button", class: "button", "data-range": name, "aria-pressed": String(name === chosen) }, word))),
+      h("div", { class: "choices", role: "group", "aria-label": "Pan and zoom" }, [["earlier", "Earlier"], ["later", "Later"], ["closer", "Zoom in"], ["wider", "Zoom out"]].map(([move, word]) => h("button", { type: "button", class: "button", "data-move": move }, word))),
       h(
         "details",
         null,
-        h("summary", null, "From … to …, compare"),
+        h("summary", null, "Custom range and comparison"),
         h(
           "form",
           { class: "between-moments", novalidate: true },
@@ -228,13 +229,13 @@ export class RangeCharts {
           h("button", { type: "submit", class: "button" }, "Add"),
         ),
       ),
-      this.#others.length > 0 && h("p", { class: "compared" }, "Compared with ", this.#others.map((other) => h("button", { type: "button", class: "button", "data-without": other, "aria-label": `Compare no more with ${other}` }, `${other} ×`))),
+      this.#others.length > 0 && h("p", { class: "compared" }, "Compared with ", this.#others.map((other) => h("button", { type: "button", class: "button", "data-without": other, "aria-label": `Remove ${other} from the comparison` }, `${other} ×`))),
     );
   }
 
-  /** Since when who lags, which is what most people come for. */
+  /** Summarizes which standbys are lagging, and since when. */
   #sentence() {
-    if (!this.#found) return h("p", { class: "since-when", "data-key": "told" }, "Asking for the samples …");
+    if (!this.#found) return h("p", { class: "since-when", "data-key": "told" }, "Loading samples …");
     const { told, charts, lines, left } = this.#found;
     const now = this.#now();
     const late = this.past ? [] : told.flatMap(({ cluster, late: nodes, lag_warning_ms: limit }) => nodes.filter(({ node }) => lines.some((line) => line.cluster === cluster && line.node === node)).map((each) => ({ ...each, limit })));
@@ -242,27 +243,27 @@ export class RangeCharts {
     return h(
       "p",
       { class: "since-when", "data-key": "told" },
-      late.map(({ node, since, at_least: atLeast, limit }) => h("span", { class: "doubt" }, h("b", null, node), ` lags since ${atLeast ? "before " : ""}`, h("b", null, moment(since, now).slice(0, -3)), ` (${minutes(now - Date.parse(since))}), more than ${duration(limit)} behind. `)),
-      !this.past && late.length === 0 && "No standby lags now. ",
-      worst && h("span", null, `The longest delay in this time was ${duration(worst.ms)}: ${worst.node}, ${moment(worst.at, now)}. `),
-      left > 0 && `${left} more nodes are not drawn. `,
-      charts.length > 0 && h("span", { class: "quiet" }, `Drawn is the greatest value of each ${duration(charts[0].step_ms)}; where a line breaks off, nothing was known.`),
+      late.map(({ node, since, at_least: atLeast, limit }) => h("span", { class: "doubt" }, h("b", null, node), ` has been lagging since ${atLeast ? "before " : ""}`, h("b", null, moment(since, now).slice(0, -3)), ` (${minutes(now - Date.parse(since))}), more than ${duration(limit)} behind. `)),
+      !this.past && late.length === 0 && "No standby is lagging. ",
+      worst && h("span", null, `The longest delay in this period was ${duration(worst.ms)}: ${worst.node}, ${moment(worst.at, now)}. `),
+      left > 0 && `Nodes not shown: ${left}. `,
+      charts.length > 0 && h("span", { class: "quiet" }, `Each point is the maximum over ${duration(charts[0].step_ms)}. Gaps mean no data.`),
     );
   }
 
   #marks() {
     const { marks = [] } = this.#found ?? {};
-    if (marks.length === 0) return h("p", { class: "quiet marked", "data-key": "unmarked" }, "No failover, switchover, pause or restart in this time.");
+    if (marks.length === 0) return h("p", { class: "quiet marked", "data-key": "unmarked" }, "No failovers, switchovers, pauses or restarts in this period.");
     const now = this.#now();
     const several = new Set(marks.map(({ cluster }) => cluster)).size > 1;
     return h(
       "ol",
-      { class: "feed dated marked", "data-key": "marks", tabindex: "0", "aria-label": "Marked in the charts" },
+      { class: "feed dated marked", "data-key": "marks", tabindex: "0", "aria-label": "Chart annotations" },
       marks.map(({ at, kind, text, incident, cluster }, index) => h("li", { "data-mark": kind }, h("span", null, h("b", { class: `mark tone-${look(kind)[1]}` }, index + 1), " ", time(at, now)), h("span", { class: "what" }, h("b", null, look(kind)[0]), several && ` ${cluster}`, `: ${text}`), h("span", null, incident && h("a", { href: incidentPath(incident) }, "Incident")))).reverse(),
     );
   }
 
-  /** As long as the lines are the same, what somebody points at stays. */
+  /** Updates the data in place if the series are unchanged, which preserves the cursor. */
   #refresh() {
     const names = this.#called();
     if (this.#plots.length === 0 || names.join() !== this.#names.join()) return this.#build();
@@ -310,7 +311,7 @@ export class RangeCharts {
     return options;
   }
 
-  /** A line with the number under which it stands in the list. */
+  /** Draws a vertical line for each annotation, numbered as in the list. */
   #mark({ ctx, bbox, valToPos }) {
     ctx.save();
     ctx.font = `${10 * devicePixelRatio}px system-ui, sans-serif`;
@@ -344,7 +345,7 @@ export class RangeCharts {
 
 const look = (kind) => MARKS[kind] ?? [kind, "idle"];
 
-/** Nobody knows the second. */
+/** Rounds down to minutes, the precision of the data. */
 const minutes = (ms) => duration(Math.max(1, Math.floor(ms / 60_000)) * 60_000).replace(/ 0 s$/, "");
 
 /** The day where one begins, or where ticks are days. */

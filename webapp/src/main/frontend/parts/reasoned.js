@@ -1,4 +1,4 @@
-// What is asked for with a reason, as everything that is done.
+// Base dialog for actions that require a reason.
 
 import { h, on, show } from "../lib/dom.js";
 import { ask } from "../lib/links.js";
@@ -6,9 +6,9 @@ import { written } from "../lib/past.js";
 import { setting } from "../lib/settings.js";
 
 /**
- * A dialog that asks why, and then says it to the program. told(subject) tells: { title, does: the button's words, means:
- * what it leads to, rest: where it is said, body, fields: elements above the reason }; sent(answer) hears of the answer. Whatever others change while it is
- * open, its subject stays what it was: the button does what it says.
+ * Asks for a reason and submits the request. Subclasses implement told(subject), which returns { title, does: the
+ * button label, means: the description, rest: the REST path, body, fields: extra inputs }. sent(answer) receives the
+ * response. The subject is captured on opening, so concurrent changes cannot alter what the button does.
  */
 export class Reasoned {
   #kind;
@@ -19,8 +19,9 @@ export class Reasoned {
   #asked = null;
 
   /**
-   * @param kind names the dialog, and all that stands in it
-   * @param now tells what it is about, as that is now
+   * Creates the dialog.
+   * @param kind the dialog name and the prefix of its element ids
+   * @param now returns the current subject
    */
   constructor(kind, now = () => null) {
     this.#kind = kind;
@@ -47,16 +48,16 @@ export class Reasoned {
     return this.#dialog.querySelector(`[name=${name}]`)?.value.trim() ?? "";
   }
 
-  /** Whether it has that field by now: before, the first choice counts. */
+  /** Returns whether the field has been rendered yet. */
   has(name) {
     return this.#dialog.querySelector(`[name=${name}]`) !== null;
   }
 
-  /** Again, after what it says has changed. */
+  /** Renders the dialog. */
   draw() {
     const kind = this.#kind;
     const { title, does, means, fields } = this.told(this.#subject);
-    // The reason has a key: what is written there stays while other fields come and go.
+    // The key preserves the entered reason when other fields are added or removed.
     show(
       this.#dialog,
       h("header", null, h("h2", { id: `${kind}-title` }, title), h("button", { type: "button", class: "button", "data-do": "close" }, "Close")),
@@ -65,7 +66,7 @@ export class Reasoned {
         { class: "fields", novalidate: true },
         h("p", { class: "quiet wide" }, means),
         fields,
-        h("div", { class: "field wide", "data-key": "reason" }, h("label", { for: `${kind}-reason` }, "Reason (required; it is recorded)"), h("textarea", { name: "reason", id: `${kind}-reason`, rows: "2", required: true }), this.#refused && h("span", { class: "ui-message-error", role: "alert" }, this.#refused)),
+        h("div", { class: "field wide", "data-key": "reason" }, h("label", { for: `${kind}-reason` }, "Reason (required for the audit log)"), h("textarea", { name: "reason", id: `${kind}-reason`, rows: "2", required: true }), this.#refused && h("span", { class: "ui-message-error", role: "alert" }, this.#refused)),
         h("div", { class: "buttons wide" }, h("button", { type: "submit", class: "button strong" }, does), h("button", { type: "button", class: "button", "data-do": "close" }, "Cancel")),
       ),
     );
@@ -73,13 +74,13 @@ export class Reasoned {
 
   sent() {}
 
-  /** What is wrong with the fields above the reason, a sentence; null when nothing is. What is asked for here is still to come. */
+  /** Returns a validation error if the entered time is not in the future, otherwise null. */
   wrong() {
     const at = this.#dialog.querySelector("[type=datetime-local]");
-    return !at || Date.parse(written(at.value, setting("zone"))) > Date.now() ? null : "Choose a moment that lies ahead.";
+    return !at || Date.parse(written(at.value, setting("zone"))) > Date.now() ? null : "Choose a time in the future.";
   }
 
-  /** What is sent again because no answer came is done once, where the program takes keys. */
+  /** Returns the idempotency key, which stays the same for a retry. */
   #key(reason) {
     if (this.#asked?.reason !== reason) this.#asked = { reason, key: crypto.randomUUID?.() ?? String(Math.random()) };
     return this.#asked.key;
@@ -88,7 +89,7 @@ export class Reasoned {
   async #send() {
     try {
       const reason = this.value("reason");
-      const wrong = this.wrong() ?? (reason === "" ? "Say why." : null);
+      const wrong = this.wrong() ?? (reason === "" ? "Enter a reason." : null);
       if (wrong) throw new Error(wrong);
       const { rest, body } = this.told(this.#subject);
       const answer = await ask(rest, { method: "POST", headers: { "Content-Type": "application/json", "Idempotency-Key": this.#key(reason) }, body: JSON.stringify({ ...body, reason }) });

@@ -1,4 +1,4 @@
-// What would have been decided about an incident under another policy: asks the same rules again, and changes nothing.
+// Re-evaluates an incident's decisions under a different policy, without side effects.
 
 import { h, on, show } from "../lib/dom.js";
 import { clock, plural, utc } from "../lib/format.js";
@@ -30,11 +30,11 @@ export class Redecide {
     return h("form", { class: "fields", novalidate: true }, FIELDS.map(([name, label, choices]) =>
       h("div", { class: "field", "data-field": name }, h("label", { for: `redecide-${name}` }, label), choices
         ? h("select", { name, id: `redecide-${name}` }, choices.map(([value, word]) => h("option", { value }, word)))
-        : h("input", { name, id: `redecide-${name}`, placeholder: "as it was", autocomplete: "off", spellcheck: "false", inputmode: name === "region_order" ? "text" : "numeric" }))),
-    h("div", { class: "buttons wide" }, h("button", { type: "submit", class: "button strong" }, "Decide again")));
+        : h("input", { name, id: `redecide-${name}`, placeholder: "unchanged", autocomplete: "off", spellcheck: "false", inputmode: name === "region_order" ? "text" : "numeric" }))),
+    h("div", { class: "buttons wide" }, h("button", { type: "submit", class: "button strong" }, "Re-evaluate")));
   }
 
-  /** The newest question counts. */
+  /** Responses to superseded requests are ignored. */
   async #decide(data) {
     const asked = ++this.#asked;
     const { from, to } = this.#range;
@@ -52,7 +52,7 @@ export class Redecide {
     }
   }
 
-  /** Says at each field what is wrong with it; returns what belongs to none. */
+  /** Shows errors next to their fields and returns those that match no field. */
   #wrong(errors) {
     const rest = [...errors];
     for (const [name] of FIELDS) {
@@ -66,20 +66,20 @@ export class Redecide {
 }
 
 function told({ considered, beyond, differs, complete, unreadable, steps }) {
-  if (considered === 0) return [h("p", { class: "nothing" }, "Nothing was recorded of decisions in this time.")];
+  if (considered === 0) return [h("p", { class: "nothing" }, "No decisions were recorded in this period.")];
   return [
-    h("p", { "data-key": "verdict", "data-differs": String(differs) }, badge(differs ? { word: "Decided otherwise", icon: "warning", tone: "warning" } : { word: "The same", icon: "healthy", tone: "good" }), " ", verdict(differs, steps)),
-    h("div", { class: "scroll", "data-key": "table", tabindex: "0", role: "group", "aria-label": "Both decisions, moment by moment" }, h("table", null,
-      h("thead", null, h("tr", null, ["When", "Decided", "Would have been decided", "At risk"].map((name) => h("th", { scope: "col" }, name)))),
+    h("p", { "data-key": "verdict", "data-differs": String(differs) }, badge(differs ? { word: "Different outcome", icon: "warning", tone: "warning" } : { word: "Same outcome", icon: "healthy", tone: "good" }), " ", verdict(differs, steps)),
+    h("div", { class: "scroll", "data-key": "table", tabindex: "0", role: "group", "aria-label": "Decision comparison" }, h("table", null,
+      h("thead", null, h("tr", null, ["Time", "Actual decision", "With this policy", "Data at risk"].map((name) => h("th", { scope: "col" }, name)))),
       h("tbody", null, steps.map(row)))),
-    h("p", { class: "quiet", "data-key": "rest" }, `${plural(considered, "moment")} looked at.`,
-      beyond > 0 && ` ${plural(beyond, "moment")} after the parting not compared: history would have been another.`,
-      unreadable > 0 && ` ${plural(unreadable, "moment")} could not be read.`, !complete && " There were more."),
+    h("p", { class: "quiet", "data-key": "rest" }, `${plural(considered, "snapshot")} evaluated.`,
+      beyond > 0 && ` ${plural(beyond, "later snapshot")} skipped because the outcomes had diverged.`,
+      unreadable > 0 && ` ${plural(unreadable, "snapshot")} could not be read.`, !complete && " The results are truncated."),
   ];
 }
 
 function verdict(differs, steps) {
-  if (!differs) return "The same rules would have decided the same.";
+  if (!differs) return "This policy leads to the same decisions.";
   const { at, otherwise } = steps.find((step) => step.differs);
   return h("b", null, `At ${clock(at, true)}: ${sentence(otherwise)}`);
 }
@@ -88,10 +88,10 @@ const sentence = ({ outcome, would_promote: node, reason }) => (outcome === "FAI
 
 const row = ({ at, differs, decided, otherwise, seen, otherwise_seen: otherwiseSeen }) =>
   h("tr", { "data-key": at, "data-differs": String(differs), class: differs ? "row-warning" : null },
-    h("th", { scope: "row", "data-label": "When" }, h("time", { datetime: at, title: utc(at) }, clock(at, true))),
-    h("td", { "data-label": "Decided", "data-wide": true }, decision(decided, seen)),
-    h("td", { "data-label": "Otherwise", "data-wide": true }, differs ? decision(otherwise, otherwiseSeen) : "the same"),
-    h("td", { "data-label": "At risk", title: otherwise.loss ?? "" }, lost(otherwise.bytes_at_risk, otherwise.loss_excluded)));
+    h("th", { scope: "row", "data-label": "Time" }, h("time", { datetime: at, title: utc(at) }, clock(at, true))),
+    h("td", { "data-label": "Actual decision", "data-wide": true }, decision(decided, seen)),
+    h("td", { "data-label": "With this policy", "data-wide": true }, differs ? decision(otherwise, otherwiseSeen) : "same"),
+    h("td", { "data-label": "Data at risk", title: otherwise.loss ?? "" }, lost(otherwise.bytes_at_risk, otherwise.loss_excluded)));
 
 const decision = ({ rule, reason, would_promote: node, outcome }, { kind }) => h("div", null,
   badge(diagnosisLook(kind)), " ", h("code", null, rule), outcome === "FAIL_OVER" && [" ", h("b", null, `promotes ${node}`)], h("span", { class: "quiet" }, ` ${reason}`));

@@ -1,19 +1,19 @@
-// What helps against something that stands in the way: each a button.
+// Renders the actions that resolve a blocker.
 
 import { h } from "../lib/dom.js";
 import { maintained, stopped } from "../lib/nodes.js";
 
-/** The dialog that an act opens, its button's words, and whether it takes the place of the one in which it stands. */
+/** For each action: its dialog, its label, and whether it replaces the current dialog. */
 const ACTS = {
   RESUME: ["pause", "Resume automatic actions …", false],
-  END_MAINTENANCE: ["maintenance", "End its maintenance …", false],
+  END_MAINTENANCE: ["maintenance", "End maintenance …", false],
   SWITCH_OVER: ["switchover", "Switch over …", true],
   FAIL_OVER: ["failover", "Fail over …", true],
-  NAME_PRIMARY: ["adopt", "Name the primary …", true],
-  COMMIT_ALONE: ["commit-alone", "Go on without a standby …", true],
+  NAME_PRIMARY: ["adopt", "Designate primary …", true],
+  COMMIT_ALONE: ["commit-alone", "Commit without a standby …", true],
 };
 
-/** @param obstacle as a dry run tells it */
+/** @param obstacle a blocker from a dry run */
 export function remedies({ acts, remedy, lift }, cluster) {
   const buttons = acts.filter((act) => ACTS[act]).map((act) => {
     const [does, word, instead] = ACTS[act];
@@ -27,12 +27,12 @@ export function remedies({ acts, remedy, lift }, cluster) {
   ];
 }
 
-/** What brings standbys back. The program cannot start a server: who can does it on its host. */
+/** Explains how to restore standbys. An operator must start a stopped server on its host. */
 function standbys({ nodes, primary }) {
   const others = nodes.filter(({ name }) => name !== primary);
   return [
     ...others.filter(stopped).map(({ name, region }) =>
-      h("div", { class: "statement" }, h("span", null, `Start ${name}, on its host in ${region}: `), h("code", null, "systemctl start postgresql"), h("button", { type: "button", class: "button", "data-do": "copy", title: `To run on the host of ${name}` }, "Copy"))),
+      h("div", { class: "statement" }, h("span", null, `Start ${name} on its host in ${region}: `), h("code", null, "systemctl start postgresql"), h("button", { type: "button", class: "button", "data-do": "copy", title: `Run on the host of ${name}` }, "Copy"))),
     ...others.filter(maintained).map(({ name }) =>
       h("p", { class: "remedies" }, `${name} is in maintenance. `, h("button", { type: "button", class: "button", "data-do": "maintenance", "data-node": name }, ACTS.END_MAINTENANCE[1]))),
   ];

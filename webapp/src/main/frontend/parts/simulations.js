@@ -1,4 +1,4 @@
-// What is simulated now, on top of every page, with the way to stop it.
+// Banner that lists and stops running simulations, shown on every page.
 
 import { h, on } from "../lib/dom.js";
 import { duration } from "../lib/format.js";
@@ -7,7 +7,7 @@ import { ask } from "../lib/links.js";
 import { mayAct } from "../lib/rights.js";
 
 const SIMULATED = { word: "Simulation", icon: "simulated", tone: "idle" };
-/** More than this are counted. */
+/** Maximum number listed. The rest are counted. */
 const MOST = 4;
 
 let refused = null;
@@ -37,14 +37,14 @@ const line = ({ id, summary, ends_at: until, by, reason, real }, now) =>
     { "data-key": id, "data-simulation": id, "data-real": String(real) },
     badge(SIMULATED),
     h("span", { class: "what" }, h("b", null, summary), h("span", { class: "quiet" }, ` · ${by.name}: ${reason}`)),
-    // The seconds go by unannounced.
+    // Screen readers must not announce the countdown.
     h("span", { class: "quiet left", "aria-live": "off" }, left(until, now)),
     mayAct() && h("button", { type: "button", class: "button", "data-do": "stop", "aria-label": `Stop: ${summary}` }, "Stop"),
   );
 
 const left = (until, now) => `${duration(Math.max(0, Math.ceil((Date.parse(until) - now) / 1000)) * 1000)} left`;
 
-/** @param drawn is called when something is to be shown anew */
+/** @param drawn schedules a render */
 export function startSimulations(drawn) {
   redraw = drawn;
   on("click", "[data-do=stop]", (button) => stop(`/simulations/${button.closest("li").dataset.simulation}`));
@@ -58,12 +58,12 @@ async function stop(what) {
   try {
     await ask(what, { method: "DELETE" });
   } catch (refusal) {
-    // Somebody else was quicker: then it is gone.
+    // A 404 means that the simulation has already ended.
     refused = refusal.status === 404 ? null : refusal.message;
   }
   redraw();
 }
 
-/** Beside the state of a node at which something is simulated; null where nothing is. */
+/** Renders the badge of a node with a simulated fault, or returns null. */
 export const simulatedBadge = ({ simulated }) =>
   simulated ? badge({ word: `Simulated ${simulated}`, icon: "simulated", tone: "idle" }, "simulated") : null;

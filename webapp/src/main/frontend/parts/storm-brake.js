@@ -1,4 +1,4 @@
-// The storm brake keeps every automatic failover back: said on every page, and released from there.
+// Button and dialog that release the mass-failover circuit breaker.
 
 import { h, on } from "../lib/dom.js";
 import { mayAct } from "../lib/rights.js";
@@ -13,8 +13,8 @@ class Release extends Reasoned {
 
   told() {
     return {
-      title: "Release the storm brake", does: "Release the brake", rest: "/storm-brake/release",
-      means: "What fails now may be failed over again, at every observer. Look first whether the clusters are really down, or only out of reach from here. Clusters that fail later may be another storm.",
+      title: "Release the mass-failover circuit breaker", does: "Release circuit breaker", rest: "/storm-brake/release",
+      means: "Allows automatic failover of the currently failing clusters on all instances. First confirm that their primaries are down, and not just unreachable from Failover Dashboard. Later failures can trip the circuit breaker again.",
     };
   }
 }
@@ -25,6 +25,6 @@ export function startStormBrake() {
   on("click", "[data-do=release]", () => (release ??= new Release()).open());
 }
 
-/** The way out, beside what is said of the brake; null for other parts, and for who may not. */
+/** Renders the release button. Returns null for other notices and for users without permission. */
 export const releaseButton = ({ part }) =>
   part === PART && mayAct() ? h("button", { type: "button", class: "button strong", "data-do": "release" }, "Release …") : null;

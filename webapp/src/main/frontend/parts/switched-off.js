@@ -1,4 +1,5 @@
-// What is switched off by people, on top of every page: who forgets a pause finds out when nothing fails over.
+// Notices for paused clusters, nodes in maintenance and closed regions. Every page shows them, because a forgotten
+// pause prevents failover.
 
 import { h } from "../lib/dom.js";
 import { plural, time } from "../lib/format.js";
@@ -7,15 +8,15 @@ import { ask, clusterPath, regionPath } from "../lib/links.js";
 import { mayAct, seesAll } from "../lib/rights.js";
 import { nodeLook, PAUSED } from "../lib/words.js";
 
-/** More than these are counted. */
+/** Maximum number listed. The rest are counted. */
 const MOST = 3;
 
 const CLOSED = { word: "Region closed", icon: "pause", tone: "warning" };
 
-/** Moves that keep regions closed: asked for, as nobody is told of them live. */
+/** Evacuations that keep regions closed. They are not part of the live state. */
 let closing = [];
 
-/** Whatever opens or closes a region is an event; who comes back may have missed one. */
+/** Reloads on region events, and after a reconnect in case one was missed. */
 export function heardOfRegions({ type, event }, soon) {
   if ((type === "snapshot" || type === "resumed" || event?.type.startsWith("fleet.region_")) && seesAll()) return load(soon);
 }
@@ -26,7 +27,7 @@ async function load(soon) {
     closing = items.filter(({ closed }) => closed);
     soon();
   } catch {
-    // They are asked for again with the next event.
+    // Retried on the next event.
   }
 }
 
@@ -35,7 +36,7 @@ export function switchedOff({ hands_off: all }, now) {
     ...told(all.filter(({ node }) => node === null), PAUSED, "cluster", now),
     ...told(all.filter(({ node }) => node !== null), nodeLook("MAINTENANCE"), "node", now),
     ...closing.slice(0, MOST).map((move) => closed(move, now)),
-    closing.length > MOST && h("p", { class: "notice", "data-key": "more closed" }, badge(CLOSED), h("span", null, `${plural(closing.length - MOST, "more order")} to empty regions.`)),
+    closing.length > MOST && h("p", { class: "notice", "data-key": "more closed" }, badge(CLOSED), h("span", null, `${plural(closing.length - MOST, "more evacuation")}.`)),
   ];
 }
 
@@ -46,12 +47,12 @@ const told = (all, look, word, now) => [
 
 function notice(off, look, now) {
   const { cluster, node, since } = off;
-  const [does, word] = node ? [`maintenance&node=${encodeURIComponent(node)}`, "End …"] : ["pause", "Resume …"];
+  const [does, word] = node ? [`maintenance&node=${encodeURIComponent(node)}`, "End maintenance …"] : ["pause", "Resume …"];
   return h(
     "p",
     { class: "notice", "data-key": `${cluster} ${node ?? ""}`, [node ? "data-maintained" : "data-paused"]: node ?? cluster },
     badge(look),
-    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster} is left alone` : " is not failed over by itself", since && [" since ", time(since, now)], ", ", ...end(off, now)),
+    h("span", null, h("a", { href: clusterPath(cluster) }, node ?? cluster), node ? ` of ${cluster}: in maintenance` : " has automatic failover paused", since && [" since ", time(since, now)], ", ", ...end(off, now)),
     mayAct(cluster) && h("a", { class: "button", href: `${clusterPath(cluster)}?do=${does}` }, word),
   );
 }
@@ -62,8 +63,8 @@ const closed = ({ id, place, regions, reason, ordered_at: since, ordered_by: by 
     "p",
     { class: "notice", "data-key": `closed ${id}`, "data-closed": place },
     badge(CLOSED),
-    h("span", null, "Nothing is promoted into ", ...regions.slice(0, MOST).flatMap((code, at) => [at > 0 && ", ", h("a", { href: regionPath(code) }, code)]), regions.length > MOST && ` and ${plural(regions.length - MOST, "more region")}`, " since ", time(since, now), `, until somebody brings it home. Ask ${by.name}: ${reason}`),
+    h("span", null, "Promotions are blocked in ", ...regions.slice(0, MOST).flatMap((code, at) => [at > 0 && ", ", h("a", { href: regionPath(code) }, code)]), regions.length > MOST && ` and ${plural(regions.length - MOST, "more region")}`, " since ", time(since, now), `, until failback. Set by ${by.name}: ${reason}`),
   );
 
-/** Until when, and whom to ask. */
-export const end = ({ by, until, reason }, now) => ["until ", until ? time(until, now) : "somebody ends it", ".", by && ` Ask ${by.name}: ${reason}`];
+/** Describes when a pause or maintenance ends, and who set it. */
+export const end = ({ by, until, reason }, now) => ["until ", until ? time(until, now) : "ended manually", ".", by && ` Set by ${by.name}: ${reason}`];

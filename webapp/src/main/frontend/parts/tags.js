@@ -1,7 +1,7 @@
-// Tags of a region or a cluster; each leads to the overview of all that has it.
+// Renders tags as links to the filtered overview.
 
 import { h } from "../lib/dom.js";
 import { tagPath } from "../lib/links.js";
 
 export const tags = (names = []) =>
-  names.map((name) => h("a", { class: "tag", href: tagPath(name), "data-tag": name, title: `Show what has the tag ${name}` }, name));
+  names.map((name) => h("a", { class: "tag", href: tagPath(name), "data-tag": name, title: `Filter by tag ${name}` }, name));

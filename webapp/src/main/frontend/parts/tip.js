@@ -1,4 +1,4 @@
-// A small note beside what the pointer or the focus is on; says nothing that is not also said elsewhere.
+// Tooltip shown on hover or focus. Its content is always available elsewhere too.
 
 import { h, show } from "../lib/dom.js";
 

@@ -1,4 +1,4 @@
-// A cluster as it replicates: the primary, and what each standby receives from it.
+// Replication topology of a cluster: the primary and its standbys.
 
 import { h } from "../lib/dom.js";
 import { bytes, duration, since } from "../lib/format.js";
@@ -8,17 +8,17 @@ import { nodeLook } from "../lib/words.js";
 import { ordered, role } from "./node-table.js";
 import { simulatedBadge } from "./simulations.js";
 
-/** Of what is not seen any more it is told since when. */
+/** Tones for which the last-seen time is shown. */
 const AGED = new Set(["unknown", "stale"]);
 
-/** @param now by the server's clock, in ms since 1970; null where ages say nothing, as in the past */
+/** @param now server time in epoch ms; null to omit ages, as in a historical view */
 export function topology(cluster, now) {
   const nodes = ordered(cluster);
   const primary = nodes[0]?.name === cluster.primary ? nodes.shift() : null;
   return h(
     "div",
     { class: "tree", "data-key": "tree" },
-    primary ? box(cluster, primary, now) : h("div", { class: "box none" }, h("b", null, "No primary"), h("span", { class: "quiet" }, "nothing can be written")),
+    primary ? box(cluster, primary, now) : h("div", { class: "box none" }, h("b", null, "No primary"), h("span", { class: "quiet" }, "writes are unavailable")),
     h("ul", { class: "branches" }, nodes.map((node) => branch(cluster, node, now))),
   );
 }
@@ -34,7 +34,7 @@ function branch(cluster, node, now) {
 }
 
 function wire(node) {
-  if (node.sync_state === null) return "no stream";
+  if (node.sync_state === null) return "not streaming";
   return [h("b", null, node.sync_state), h("br"), `${bytes(node.lag_bytes)} · ${duration(node.lag_ms)}`];
 }
 
@@ -49,7 +49,7 @@ function box(cluster, node, now) {
       { class: "quiet" },
       h("a", { href: regionPath(node.region) }, node.region),
       ` · ${role(cluster, node)} · timeline ${node.timeline ?? "–"}`,
-      now && AGED.has(look.tone) && [" · seen ", since(node.last_answer_at, now)],
+      now && AGED.has(look.tone) && [" · last seen ", since(node.last_answer_at, now)],
     ),
   );
 }

@@ -1,4 +1,4 @@
-// The regions that are not well, by name: on a honeycomb of a thousand nobody finds them by pointing.
+// Lists unhealthy regions by name, because they are hard to find in a large grid.
 
 import { h } from "../lib/dom.js";
 import { inState, STATES } from "../lib/fleet.js";
@@ -6,7 +6,7 @@ import { plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { regionPath } from "../lib/links.js";
 
-/** So many of each state are named, the worst first; the rest is a filter away. */
+/** Maximum number listed per state. A link leads to the rest. */
 const NAMED = 8;
 const LOOKS = { failed: { icon: "down", tone: "failed" }, doubt: { icon: "warning", tone: "warning" } };
 
@@ -27,7 +27,7 @@ export const wrongRegions = (regions) =>
 const named = ({ region, look, simulated }) =>
   h("a", { href: regionPath(region.code), "data-key": region.code, title: `${region.name}: ${look.word}` }, region.code, simulated.length > 0 && h("span", { class: "quiet" }, ` (simulated ${simulated.join(", ")})`));
 
-/** The address of this overview with the regions in that state alone. */
+/** Returns the URL of the overview filtered by a state. */
 function rest(state) {
   const asked = new URLSearchParams(location.search);
   asked.set("state", state);
