@@ -244,7 +244,7 @@ export class Order {
     const decision = this.#decision;
     const allowed = this.#allowed();
     return [
-      h("p", null, badge(allowed ? { word: "Ready", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
+      h("p", null, badge(allowed ? { word: "Ready to run", icon: "healthy", tone: "good" } : { word: "Not possible", icon: "rejecting", tone: "warning" }), " ", h("b", null, allowed ? headline(decision) : "in the current state")),
       // The reasons for a refusal are listed with the blockers.
       allowed && decision.would_promote && h("p", { class: "quiet" }, decision.reason),
       allowed && decision.loss && h("p", { class: decision.loss_excluded === false ? "doubt" : "quiet" }, decision.loss),

@@ -28,7 +28,7 @@ test("a region whose primary cannot write is not healthy, though the server is u
   assert.equal(regionsOf({ regions: [region("a")], clusters })[0].look.word, "Commits stalled");
 });
 
-test("healthy is a cluster that could lose its primary now", () => {
+test("a cluster is healthy only if it can fail over", () => {
   const one = cluster("one", "HEALTHY", "one-a", []);
   const word = (more) => clusterLook({ ...one, ...more }).word;
   assert.equal(word({ readiness: null }), "Healthy");
@@ -37,7 +37,7 @@ test("healthy is a cluster that could lose its primary now", () => {
   assert.equal(word({ readiness: { now: false, watched_only: true } }), "Healthy");
   assert.equal(word({ paused: true, readiness: { now: false } }), "Paused");
   assert.equal(word({ diagnosis: { kind: "DEGRADED" }, paused: true }), "Degraded");
-  assert.equal(word({ diagnosis: { kind: "FOLLOWING" }, readiness: { now: false } }), "Follows a server outside");
+  assert.equal(word({ diagnosis: { kind: "FOLLOWING" }, readiness: { now: false } }), "Standby cluster");
   assert.equal(clusterLook(cluster("copy", "FOLLOWING", null, [])).tone, "good");
 });
 
@@ -101,7 +101,7 @@ test("a tag is one of a region and of what stands there, of a cluster and of the
   assert.deepEqual(found({ text: "payments" }), ["abc", "one"]);
 });
 
-test("what is simulated is told of the region and of the link it concerns", () => {
+test("simulated faults are reported on their region and link", () => {
   const lagging = { ...node("one-b", "b", "LAGGING"), simulated: "lag" };
   const clusters = [cluster("one", "HEALTHY", "one-a", [node("one-a", "a", "PRIMARY"), lagging, node("one-c", "c", "STREAMING")])];
   assert.deepEqual(linksOf(clusters).map(({ to, simulated }) => [to, simulated]), [["b", ["lag"]], ["c", []]]);

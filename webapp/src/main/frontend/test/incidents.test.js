@@ -7,7 +7,7 @@ import { incidentLook } from "../lib/words.js";
 const incident = (id, state = "RESOLVED") => ({ id, state, phases: [], ended_at: ["RUNNING", "BLOCKED"].includes(state) ? null : "2026-11-24T12:00:00Z" });
 const ids = (incidents) => incidents.map(({ id }) => id).join(" ");
 
-test("what needs an operator stands first, then what runs, then what is over, each the newest first", () => {
+test("sorts blocked, active and ended incidents, newest first", () => {
   const all = [incident("6"), incident("5", "RUNNING"), incident("4"), incident("3", "BLOCKED"), incident("2", "RUNNING"), incident("1", "BLOCKED")];
   assert.equal(ids(urgentFirst(all)), "3 1 5 2 6 4");
   assert.equal(all[0].id, "6");
@@ -25,52 +25,52 @@ test("a page forgets no incident that has not ended when others come", () => {
   assert.equal(state.incidents.length, 21);
 });
 
-test("what began since a page was frozen is counted, not what merely went on", () => {
+test("counts only incidents that started after the freeze", () => {
   const before = [incident("2", "RUNNING"), incident("1")];
   assert.equal(begunSince(before, [incident("4", "BLOCKED"), incident("3"), incident("2"), incident("1")]), 2);
   assert.equal(begunSince(before, [incident("2"), incident("1")]), 0);
 });
 
-test("what may be lost is unknown where nobody told it of a promotion", () => {
+test("RPO is unknown if the promotion recorded none", () => {
   const told = (to, lost) => rpo({ new_primary: to, rpo_bytes: lost });
   assert.deepEqual([told(null, null), told("us", null), told("us", 0)], ["–", "unknown", "0 B"]);
 });
 
-test("not proved is not nothing", () => {
+test("possible data loss is not shown as zero", () => {
   const told = (lost, excluded) => rpo({ new_primary: "us", rpo_bytes: lost, loss_excluded: excluded });
-  assert.deepEqual([told(0, true), told(0, false), told(2048, false)], ["0 B", "not proved", "at least 2 kB"]);
+  assert.deepEqual([told(0, true), told(0, false), told(2048, false)], ["0 B", "loss possible", "at least 2 kB"]);
 });
 
-test("what passes by itself says when, until then", () => {
+test("a temporary block shows a countdown", () => {
   const blocked = { state: "BLOCKED", kind: "FAILOVER", acts_at: "2026-11-24T12:00:31Z" };
-  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:00Z")).word, "Fails over by itself in 31 s");
+  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:00Z")).word, "Automatic failover in 31 s");
   assert.equal(waits(blocked, Date.parse("2026-11-24T12:00:00Z")), false);
-  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:32Z")).word, "Fails over now");
-  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:37Z")).word, "Needs an operator");
+  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:32Z")).word, "Failover starting");
+  assert.equal(incidentLook(blocked, Date.parse("2026-11-24T12:00:37Z")).word, "Action required");
 });
 
 const BEGUN = Date.parse("2026-11-24T12:00:00Z");
 const suspected = { id: "7", cluster: "orders", kind: "FAILOVER", state: "RUNNING", old_primary: "eu", new_primary: null, started_at: "2026-11-24T12:00:00Z", ended_at: null, phases: [{ phase: "SUSPECTED" }] };
 
-test("what nobody has proved for a minute needs an operator, and stands first", () => {
-  assert.equal(incidentLook(suspected, BEGUN + 59_000).word, "Running");
-  assert.equal(incidentLook(suspected, BEGUN + 60_000).word, "Needs an operator");
+test("a failure that is unconfirmed for a minute requires action", () => {
+  assert.equal(incidentLook(suspected, BEGUN + 59_000).word, "Active");
+  assert.equal(incidentLook(suspected, BEGUN + 60_000).word, "Action required");
   assert.equal(ids(urgentFirst([incident("8", "RUNNING"), suspected], BEGUN + 60_000)), "7 8");
   const confirmed = { ...suspected, phases: [{ phase: "SUSPECTED" }, { phase: "CONFIRMED" }] };
-  assert.equal(incidentLook(confirmed, BEGUN + 60_000).word, "Running");
+  assert.equal(incidentLook(confirmed, BEGUN + 60_000).word, "Active");
 });
 
-test("a primary is called lost once that is proved", () => {
+test("a primary is called failed only after confirmation", () => {
   const seen = (kind) => [{ name: "orders", diagnosis: { kind } }];
   const blocked = { ...suspected, state: "BLOCKED", phases: [{ phase: "SUSPECTED" }, { phase: "BLOCKED" }] };
-  const [doubt, lost] = ["orders: primary eu cannot be used from here", "orders: primary eu is lost"];
+  const [doubt, lost] = ["orders: primary eu is unavailable to this instance", "orders: primary eu failed"];
   assert.equal(headline(suspected, seen("PRIMARY_REJECTING")), doubt);
   assert.equal(headline({ ...suspected, phases: [{ phase: "CONFIRMED" }] }, seen("PRIMARY_DEAD")), lost);
   assert.equal(headline(blocked, seen("PRIMARY_DEAD")), lost);
   assert.equal(headline(blocked), lost);
   assert.equal(headline(blocked, seen("NO_PRIMARY")), doubt);
   const stalled = { ...blocked, kind: "STALL" };
-  assert.equal(headline(stalled, seen("COMMITS_STALLED")), "orders: eu does not get writes through");
+  assert.equal(headline(stalled, seen("COMMITS_STALLED")), "orders: writes are stalled on eu");
   assert.equal(headline(stalled, seen("PRIMARY_DEAD")), lost);
-  assert.equal(headline({ ...blocked, state: "RECOVERED", ended_at: suspected.started_at }), "orders: primary eu was suspected");
+  assert.equal(headline({ ...blocked, state: "RECOVERED", ended_at: suspected.started_at }), "orders: primary eu was suspected of failure");
 });

@@ -8,7 +8,7 @@ test("a sample a second, however many changes there are, and never back", () => 
   assert.deepEqual(due, [true, false, true, false, true]);
 });
 
-test("what nobody told anew is no sample, however long the page is drawn", () => {
+test("an unchanged state is not sampled again", () => {
   const pace = new Pace();
   const lost = {};
   assert.ok(pace.due(lost, 10_000, 10_000));

@@ -13,11 +13,11 @@ import { heardOfRegions, switchedOff } from "../parts/switched-off.js";
 const NOW = Date.parse("2026-12-20T12:00:00Z");
 const node = (name, state) => ({ name, region: "eu", state });
 
-test("only a server that does not answer is to be started, and maintenance is to be ended", () => {
+test("remedies start stopped standbys and end maintenance", () => {
   const nodes = [node("one", "DOWN"), node("two", "DOWN"), node("three", "MAINTENANCE"), node("four", "LAGGING"), node("five", "DISCONNECTED")];
   const told = drawn(remedies({ acts: ["START_STANDBY"] }, { primary: "one", nodes }));
   assert.deepEqual(told.text.match(/Start \w+/g), ["Start two"]);
-  assert.deepEqual(told.with("data-node").map(({ attributes, text }) => [attributes["data-node"], text]), [["three", "End its maintenance …"]]);
+  assert.deepEqual(told.with("data-node").map(({ attributes, text }) => [attributes["data-node"], text]), [["three", "End maintenance …"]]);
 });
 
 test("why a node is in trouble is said in words", () => {
@@ -25,7 +25,7 @@ test("why a node is in trouble is said in words", () => {
   assert.equal(drawn(troubles(nodes)).text, "two: LAGGING for a reason");
 });
 
-test("maintenance that may be forgotten is what its dialog begins with", () => {
+test("the maintenance dialog preselects a node in maintenance", () => {
   const cluster = { nodes: [node("one", "PRIMARY"), node("two", "MAINTENANCE"), node("three", "MAINTENANCE")] };
   assert.deepEqual([undefined, "three", "one"].map((named) => toMaintain(cluster, named).name), ["two", "three", "one"]);
   assert.equal(toMaintain({ nodes: cluster.nodes.slice(0, 1) }).name, "one");
@@ -34,26 +34,26 @@ test("maintenance that may be forgotten is what its dialog begins with", () => {
 const cluster = (kind, more = {}) => ({ name: "orders", primary: "eu", paused: false, diagnosis: { kind }, nodes: [node("eu", "DOWN"), node("us", "STREAMING")], ...more });
 const links = (described) => drawn(described).with("href").map(({ attributes, text }) => [text, attributes.href]);
 
-test("who could do something about an unproved loss is offered it", () => {
+test("offers failover when a failure stays unconfirmed", () => {
   const incident = { cluster: "orders", kind: "FAILOVER", state: "RUNNING", ended_at: null, started_at: "2026-12-20T11:59:30Z", phases: [{ phase: "SUSPECTED" }] };
   const state = { clusters: [cluster("PRIMARY_SUSPECTED")] };
   assert.equal(drawn(acts(incident, state, NOW)).text, "");
   assert.equal(drawn(acts(incident, state, NOW + 30_000)).text, "Fail over …");
 });
 
-test("an incident that waits offers what would not be refused", () => {
+test("a blocked incident offers the first applicable action", () => {
   const blocked = { cluster: "orders", kind: "FAILOVER", state: "BLOCKED", ended_at: null, started_at: "2026-12-20T11:59:30Z", phases: [{ phase: "BLOCKED" }] };
   const offered = (...seen) => links(acts(blocked, { clusters: [cluster(...seen)] }, NOW));
   assert.deepEqual(offered("PRIMARY_DEAD"), [["Fail over …", "/clusters/orders?do=failover"]]);
   assert.deepEqual(offered("PRIMARY_DEAD", { paused: true }), [["Resume automatic actions …", "/clusters/orders?do=pause"]]);
-  assert.deepEqual(offered("PRIMARY_DEAD", { nodes: [node("eu", "MAINTENANCE")] }), [["End its maintenance …", "/clusters/orders?do=maintenance&node=eu"]]);
-  assert.deepEqual(offered("COMMITS_STALLED"), [["Go on without a standby …", "/clusters/orders?do=commit-alone"]]);
-  assert.deepEqual(offered("TWO_PRIMARIES", { nodes: [node("eu", "PRIMARY"), node("us", "STRAY")] }), [["Name the primary …", "/clusters/orders?do=adopt"]]);
+  assert.deepEqual(offered("PRIMARY_DEAD", { nodes: [node("eu", "MAINTENANCE")] }), [["End maintenance …", "/clusters/orders?do=maintenance&node=eu"]]);
+  assert.deepEqual(offered("COMMITS_STALLED"), [["Commit without a standby …", "/clusters/orders?do=commit-alone"]]);
+  assert.deepEqual(offered("TWO_PRIMARIES", { nodes: [node("eu", "PRIMARY"), node("us", "STRAY")] }), [["Designate primary …", "/clusters/orders?do=adopt"]]);
 });
 
 test("an incident's page offers all that the cluster's page does", () => {
   assert.deepEqual(links(choices(cluster("COMMITS_STALLED"))).map(([word]) => word), [
-    "Switch over …", "Fail over …", "Go on without a standby …", "Switch over later …", "Pause automatic actions …", "Maintenance …",
+    "Switch over …", "Fail over …", "Commit without a standby …", "Schedule switchover …", "Pause automatic actions …", "Maintenance …",
   ]);
 });
 
@@ -69,20 +69,20 @@ test("a finding leads to what helps against it, where that can be done here", ()
   ]);
 });
 
-test("what somebody else looks after can be taken over", () => {
+test("an alert acknowledged by another user can be reassigned", () => {
   const alert = (id, by) => ({ id, key: id, severity: "WARNING", summary: "", cluster: null, told: [], acknowledged: by && { by, at: "2026-12-20T03:10:00Z", reason: "mine" } });
   const buttons = (by) => drawn(alerts({ open: [alert("a", by)], ended: [], silences: [] })).with("data-do").map(({ text }) => text);
-  assert.deepEqual(buttons(null), ["I have it", "Silence"]);
-  assert.deepEqual(buttons("bob"), ["Take it over", "Silence"]);
+  assert.deepEqual(buttons(null), ["Acknowledge", "Silence"]);
+  assert.deepEqual(buttons("bob"), ["Assign to me", "Silence"]);
   assert.deepEqual(buttons("ann"), ["Silence"]);
 });
 
-test("an alert says what to do, and when each was told", () => {
+test("an alert shows its remedy and notification times", () => {
   const told = [{ channel: "pager", first_at: "2026-12-20T03:00:05Z", last_at: "2026-12-20T07:00:05Z" }, { channel: "chat", first_at: "2026-12-20T03:00:06Z", last_at: "2026-12-20T03:00:06Z" }];
   const alert = { id: "a", key: "a", severity: "CRITICAL", summary: "Lost", remedy: "Bring <i>it</i> back.", cluster: null, told, acknowledged: { by: "bob", at: "2026-12-20T03:10:00Z", reason: "" } };
   const page = drawn(alerts({ open: [alert], ended: [], silences: [] }));
   assert.match(page.text, /Bring <i>it<\/i> back\./);
-  assert.match(page.text, /Told: pager .+ and last .+, chat [^,]+\. bob has it in hand since .+\./);
+  assert.match(page.text, /Notified: pager .+ and again .+, chat [^,]+\. bob acknowledged this alert at .+\./);
   assert.deepEqual(page.with("datetime").map(({ attributes }) => attributes.datetime).filter(Boolean), ["2026-12-20T03:00:05Z", "2026-12-20T07:00:05Z", "2026-12-20T03:00:06Z", "2026-12-20T03:10:00Z"]);
 });
 
@@ -116,7 +116,7 @@ test("open alerts are asked for once and then counted by events; a cluster's own
   assert.match(asked.at(-1), /\/alerts\?as_of=2026-12-19T12%3A00%3A00Z$/);
 });
 
-test("what people switched off is named: nodes in maintenance, and regions that were emptied", async () => {
+test("notices list nodes in maintenance and evacuated regions", async () => {
   const move = { id: "1", place: "eu", regions: ["eu"], closed: true, ordered_at: "2026-12-19T12:00:00Z", ordered_by: { name: "bob" }, reason: "new racks" };
   globalThis.fetch = async () => ({ ok: true, status: 200, json: async () => ({ items: [move, { ...move, id: "2", closed: false }] }) });
   await heardOfRegions({ type: "event", event: { type: "fleet.region_closed" } }, () => {});
@@ -124,10 +124,10 @@ test("what people switched off is named: nodes in maintenance, and regions that 
 
   const told = drawn(switchedOff({ hands_off: [off, { ...off, node: "orders-us", until: "2026-12-21T12:00:00Z" }] }, NOW));
 
-  assert.match(told.text, /orders-eu of orders is left alone since 18 Dec [\d:]+, until somebody ends it\. Ask ann: a disk/);
-  assert.match(told.text, /orders-us of orders .*, until 21 Dec [\d:]+\. Ask ann: a disk/);
+  assert.match(told.text, /orders-eu of orders: in maintenance since 18 Dec [\d:]+, until ended manually\. Set by ann: a disk/);
+  assert.match(told.text, /orders-us of orders: .*, until 21 Dec [\d:]+\. Set by ann: a disk/);
   assert.ok(told.with("href").some(({ attributes }) => attributes.href === "/clusters/orders?do=maintenance&node=orders-us"));
-  assert.deepEqual(told.with("data-closed").map(({ text }) => /Nothing is promoted into eu since 19 Dec .*, until somebody brings it home. Ask bob: new racks/.test(text)), [true]);
+  assert.deepEqual(told.with("data-closed").map(({ text }) => /Promotions are blocked in eu since 19 Dec .*, until failback. Set by bob: new racks/.test(text)), [true]);
   assert.ok(told.with("href").some(({ attributes }) => attributes.href === "/regions/eu"));
   document.documentElement.dataset.grants = "operator:orders";
   assert.equal(heardOfRegions({ type: "snapshot" }, () => {}), undefined);

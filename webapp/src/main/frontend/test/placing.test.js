@@ -16,7 +16,7 @@ function program(...answers) {
 
 const different = (heard, what) => new Set(heard.map((each) => each[what])).size;
 
-test("an order whose answer is lost is sent again as it was, with the same key, until there is an answer", async () => {
+test("an unanswered request is resent with the same key", async () => {
   const { heard, placing } = program(0, 503, 429, "RUNNING");
   for (const reason of ["first", "second", "third"]) {
     await placing.place({ reason });
@@ -31,7 +31,7 @@ test("an order whose answer is lost is sent again as it was, with the same key, 
   assert.ok(!placing.unknown && !placing.pending && placing.underWay);
 });
 
-test("an order that was refused was not taken, and the next one is another", async () => {
+test("a new request after a rejection gets a new key", async () => {
   const { heard, placing } = program(429, 409, "EXPIRED");
   for (const reason of ["first", "second"]) {
     await placing.place({ reason });
@@ -44,7 +44,7 @@ test("an order that was refused was not taken, and the next one is another", asy
   assert.ok(!placing.underWay);
 });
 
-test("when the order itself is refused, one sent before was not taken either", async () => {
+test("a rejection also settles an earlier unanswered attempt", async () => {
   const { placing } = program(0, 409);
   await placing.place({});
   await placing.place({});
@@ -52,7 +52,7 @@ test("when the order itself is refused, one sent before was not taken either", a
   assert.ok(!placing.unknown && !placing.pending);
 });
 
-test("what somebody ordered already is taken up while it is under way", async () => {
+test("attaches to an operation already in progress", async () => {
   const of = (cluster, kind, state) => ({ cluster, kind, state });
   const items = [of("catalog", "SWITCHOVER", "RUNNING"), of("orders", "FAILOVER", "RUNNING"), of("orders", "SWITCHOVER", "COMPLETED")];
   const placing = new Placing(async () => ({ items }), "orders", "switchover");

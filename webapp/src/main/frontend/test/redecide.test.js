@@ -7,6 +7,6 @@ test("only what was filled in is changed", () => {
   assert.deepEqual(changes(data), { automatic_failover: false, silence_limit_ms: 5000, region_order: ["us", "eu"], on_writes_stalled: "fail_over" });
 });
 
-test("what is no number is left for the program to refuse", () => {
+test("non-numeric input is left for the server to reject", () => {
   assert.deepEqual(changes(new Map([["max_loss_bytes", "much"]])), { max_loss_bytes: "much" });
 });

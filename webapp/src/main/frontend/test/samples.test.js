@@ -64,7 +64,7 @@ const kept = (from, to, lag) => {
   return { times, nodes: [{ name: "a", lag_bytes: all, lag_ms: all, round_trip_ms: all, position: all, primary: times.map(() => false) }] };
 };
 
-test("what was missed while nobody looked comes from the server, in its place", () => {
+test("gaps are backfilled from the server", () => {
   const samples = new Samples();
   for (const second of [100, 101, 105, 106]) samples.add(second, { a: { lagBytes: 1 } });
   samples.fill(kept(99, 106, 9));

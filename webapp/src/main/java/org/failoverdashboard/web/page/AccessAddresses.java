@@ -17,7 +17,7 @@ public class AccessAddresses extends HttpServlet {
   private static final String PEOPLE = "/people/";
 
   private static final Subject NOTHING =
-      Subject.missing("Access page not found", Subjects.MISTYPED);
+      Subject.missing("There is no such access page", Subjects.MISTYPED);
 
   @Inject private transient People people;
 

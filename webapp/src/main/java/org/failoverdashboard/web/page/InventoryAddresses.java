@@ -18,7 +18,7 @@ public class InventoryAddresses extends HttpServlet {
   private static final long serialVersionUID = 1;
 
   private static final Subject NOTHING =
-      Subject.missing("Inventory page not found", Subjects.MISTYPED);
+      Subject.missing("There is no such inventory page", Subjects.MISTYPED);
 
   @Inject private transient Subjects subjects;
 

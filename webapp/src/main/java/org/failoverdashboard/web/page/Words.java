@@ -10,6 +10,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.text.Amounts;
@@ -25,6 +26,26 @@ public class Words {
   private static final DateTimeFormatter UTC =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS 'UTC'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
+
+  /** Labels of stored constants whose names differ from the terms on the live pages. */
+  private static final Map<String, String> LABELS =
+      Map.of(
+          "PRIMARY_DEAD",
+          "Primary down",
+          "RUNNING",
+          "Active",
+          "ORDERED",
+          "Requested",
+          "QUIESCED",
+          "Writes stopped",
+          "PUBLISHED",
+          "Routing updated",
+          "CUT",
+          "Detach",
+          "LIFT",
+          "Unfence",
+          "PROVE",
+          "Verify");
 
   /** Encodes text as a URL path segment. */
   public String encoded(String text) {
@@ -109,6 +130,7 @@ public class Words {
     String text = String.valueOf(constant).toLowerCase(Locale.ROOT).replace('_', ' ');
     return constant == null || text.isEmpty()
         ? NONE
-        : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+        : LABELS.getOrDefault(
+            constant.toString(), text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1));
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Somebody says where to send alerts, tries it, and looks after one, by the keyboard alone. */
+/** Tests channel setup, routing, acknowledgment and silences using only the keyboard. */
 @Tag("long")
 final class AlertsPageIT {
   private static final String ALERTS =
@@ -62,7 +62,7 @@ final class AlertsPageIT {
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
-  void oneFieldIsEnoughAndTheKeyboardToo(Look look) {
+  void managesChannelsRoutesAndAlertsByKeyboard(Look look) {
     try (Inbox inbox = Inbox.open();
         Reader reader = new Reader(system, look)) {
       Page page = reader.page();
@@ -76,15 +76,15 @@ final class AlertsPageIT {
       assertThat(reader.find("table")).containsText(inbox.address().getAuthority());
       reader.fill("address", inbox.address() + "/another");
       reader.field("save").press("Enter");
-      assertThat(reader.find("main")).containsText("there is a channel alerts");
+      assertThat(reader.find("main")).containsText("enter alerts to update the existing channel");
       assertThat(reader.find("table")).containsText(inbox.address().getAuthority());
       reader.field("channel").selectOption("alerts");
       reader.field("test").press("Enter");
-      assertThat(reader.find("#tried")).containsText("The test was taken");
+      assertThat(reader.find("#tried")).containsText("Test notification delivered");
       assertThat(inbox.letters().getFirst().event().path("version").asText()).isEqualTo("4");
 
       assertThat(reader.find("#alerts")).containsText("The primary <b>orders-1</b> is lost");
-      assertThat(reader.find("#alerts")).containsText("ann has it in hand since");
+      assertThat(reader.find("#alerts")).containsText("ann acknowledged this alert at");
       assertThat(reader.find("#alerts")).containsText(": the disk is slow");
       assertThat(reader.find("#alerts")).containsText("<i>failover-refused</i> says why");
       assertThat(reader.find("#alerts [data-alert='orders/primary-lost'] time[datetime*=':05Z']"))
@@ -93,7 +93,7 @@ final class AlertsPageIT {
       reader.screenshot("alerts-open");
       assertThat(reader.violations()).isEmpty();
       assertThat(reader.scrollsSideways()).isFalse();
-      assertThat(reader.find("[data-do=acknowledge]").first()).hasText("I have it");
+      assertThat(reader.find("[data-do=acknowledge]").first()).hasText("Acknowledge");
       page.waitForResponse(
           "**/acknowledge", () -> reader.find("[data-do=acknowledge]").first().press("Enter"));
       assertThat(sent).containsExactly("{}");
@@ -120,7 +120,9 @@ final class AlertsPageIT {
       reader.fill("escalate_to", "lead");
       reader.field("add-route").press("Enter");
       assertThat(reader.find("#routes"))
-          .hasText("Alerts of kind lag or slow: alerts; after 15 min in nobody's hands also lead");
+          .hasText(
+              "Alerts of kind lag or slow: alerts; if unacknowledged for 15 min, escalate"
+                  + " to lead");
       reader.screenshot("alerts-routes");
       assertThat(reader.violations()).isEmpty();
       assertThat(reader.scrollsSideways()).isFalse();
@@ -129,8 +131,7 @@ final class AlertsPageIT {
       reader.fill("cluster", "orders");
       reader.field("preview").press("Enter");
       assertThat(reader.find("#hearers"))
-          .containsText(
-              "Of lag would hear: alerts, lead, when it is in nobody's hands for 15 min.");
+          .containsText("Channels notified of lag: alerts, lead (if unacknowledged for 15 min).");
       reader.field("route").selectOption("1");
       reader.field("delete-route").press("Enter");
       assertThat(reader.find("#routes")).hasCount(0);
@@ -142,14 +143,14 @@ final class AlertsPageIT {
 
       reader.field("channel").selectOption("alerts");
       reader.press("delete");
-      assertThat(reader.find("main")).containsText("Nobody is told of alerts yet");
+      assertThat(reader.find("main")).containsText("No channels are configured");
       assertThat(reader.errors()).isEmpty();
     }
   }
 
-  /** Of an alert that is really open, as whoever set the channel up sees it, and looks after it. */
+  /** Uses a real alert, which is then acknowledged and silenced. */
   @Test
-  void aChannelThatTakesNothingSaysWhy() {
+  void failingChannelShowsDeliveryError() {
     try (Inbox inbox = Inbox.open();
         Reader reader = new Reader(system, Look.PHONE)) {
       inbox.answerNext(500);
@@ -160,7 +161,7 @@ final class AlertsPageIT {
       system.orders().primary().orElseThrow().server().killHost();
 
       awaitThatItGoes(reader, "It answered 500");
-      awaitThatItGoes(reader, "It takes what comes");
+      awaitThatItGoes(reader, "No delivery errors");
       assertThat(inbox.letters()).hasSizeGreaterThan(2);
       lookAfter(reader, "orders/failover");
       reader.field("channel").selectOption("alerts");
@@ -173,7 +174,7 @@ final class AlertsPageIT {
   private void lookAfter(Reader reader, String key) {
     String alert = "[data-alert='" + key + "']";
     reader.find(alert + " [data-do=acknowledge]").press("Enter");
-    assertThat(reader.find(alert)).containsText("You have it in hand since");
+    assertThat(reader.find(alert)).containsText("You acknowledged this alert at");
     reader.find(alert + " [data-do=silence]").press("Enter");
     reader.page().keyboard().press("Tab");
     reader.page().keyboard().type("a new host");
@@ -200,13 +201,13 @@ final class AlertsPageIT {
             how,
             () -> {
               reader.page().reload();
-              return reader.find("td[data-label='How it goes']").textContent().equals(how);
+              return reader.find("td[data-label='Status']").textContent().equals(how);
             });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"DARK", "PHONE"})
-  void aClusterShowsItsOwn(Look look) {
+  void clusterPageShowsOnlyItsOwnAlerts(Look look) {
     try (Reader reader = new Reader(system, look)) {
       Page page = reader.page();
       page.route("**/api/v1/alerts", route -> answer(route, ALERTS));

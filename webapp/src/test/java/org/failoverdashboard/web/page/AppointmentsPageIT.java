@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A switchover at a set time: set, seen, called off, kept. */
+/** Tests scheduling, canceling and running a scheduled switchover. */
 @Tag("slow")
 final class AppointmentsPageIT extends OneReader {
   private static final String OF_CATALOG = "/api/v1/clusters/catalog/appointments";
@@ -42,21 +42,22 @@ final class AppointmentsPageIT extends OneReader {
   }
 
   @Test
-  void oneIsSetShownOnTheOverviewAndCalledOff() {
+  void scheduledSwitchoverAppearsOnOverviewAndCanBeCanceled() {
     reader.signIn("/clusters/catalog").awaitLive();
     reader.find("[data-do=set]").click();
     Locator dialog = page.locator("dialog[data-order=set]");
     dialog.locator("[name=at]").fill("2020-01-01T00:00");
     dialog.locator("[name=reason]").fill("a new kernel");
     dialog.locator("[type=submit]").click();
-    assertThat(dialog).containsText("Choose a moment that lies ahead");
+    assertThat(dialog).containsText("Choose a time in the future.");
     reader.inspectEverywhere("switchover-set-dialog");
     dialog.locator("[name=at]").fill("2027-01-02T03:04");
     dialog.locator("[type=submit]").click();
     assertThat(dialog).isHidden();
 
     Locator shown = reader.find("[data-appointment=catalog]");
-    assertThat(shown).containsText(Pattern.compile("Switchover set.*03:04.*admin.*a new kernel"));
+    assertThat(shown)
+        .containsText(Pattern.compile("Switchover scheduled.*03:04.*admin.*a new kernel"));
     reader.open("/").awaitLive();
     assertThat(shown).containsText("a new kernel");
     reader.inspectEverywhere("switchover-set");
@@ -72,7 +73,7 @@ final class AppointmentsPageIT extends OneReader {
   }
 
   @Test
-  void oneIsKeptWhenItsTimeHasComeAndOnlyOnce() {
+  void scheduledSwitchoverRunsOnceWhenDue() {
     LabNode before = system.catalog().primary().orElseThrow();
     JsonNode set = client.send("POST", OF_CATALOG, at(Duration.ofSeconds(5))).body();
     String path = OF_CATALOG + "/" + set.path("id").asText();
@@ -97,7 +98,7 @@ final class AppointmentsPageIT extends OneReader {
   }
 
   @Test
-  void whatIsInItsWayIsToldAndDoesNotCallItOff() {
+  void blockerIsShownWithoutCancelingSwitchover() {
     JsonNode set = client.send("POST", OF_CATALOG, at(Duration.ofHours(1))).body();
     String path = OF_CATALOG + "/" + set.path("id").asText();
     client.send("POST", "/api/v1/clusters/catalog/pause", "{\"reason\": \"to see it\"}");
@@ -110,7 +111,7 @@ final class AppointmentsPageIT extends OneReader {
                       .filter(now -> now.path("obstacle").asText().contains("paused")));
       assertThat(blocked.path("state").asText()).isEqualTo("TO_COME");
       reader.signIn("/clusters/catalog").awaitLive();
-      assertThat(reader.find("[data-obstacle=catalog]")).containsText("could not be carried out");
+      assertThat(reader.find("[data-obstacle=catalog]")).containsText("Currently blocked");
     } finally {
       client.send("POST", "/api/v1/clusters/catalog/resume", "{\"reason\": \"it was seen\"}");
     }

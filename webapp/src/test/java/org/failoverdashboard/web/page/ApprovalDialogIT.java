@@ -22,7 +22,7 @@ import org.failoverdashboard.web.Programs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A second person, in a browser, agrees to what somebody else ordered. */
+/** Tests two-person approval of a forced failover in the browser. */
 @Tag("slow")
 final class ApprovalDialogIT extends OneReader {
   private static final String NAME = "dialog.ann";
@@ -38,7 +38,7 @@ final class ApprovalDialogIT extends OneReader {
   }
 
   @Test
-  void whatWaitsStandsOnEveryPageAndIsApprovedThere() throws Exception {
+  void pendingRequestCanBeApprovedFromAnyPage() throws Exception {
     system.program().importInventory(it -> with(it, fourEyes()));
     ann();
     LabNode dead = system.catalog().primary().orElseThrow();
@@ -47,16 +47,16 @@ final class ApprovalDialogIT extends OneReader {
 
     reader.signIn("/clusters/catalog?do=failover").awaitLive();
     assertThat(reader.find("dialog[data-order=failover] .progress"))
-        .containsText("Waits for a second person");
+        .containsText("Awaiting approval");
     reader.open("/incidents").awaitLive();
     Locator waiting = reader.find("#approvals [data-approval]");
-    assertThat(waiting).containsText("Waits for a second person");
-    assertThat(waiting).containsText("ordered by " + NAME);
+    assertThat(waiting).containsText("Awaiting approval");
+    assertThat(waiting).containsText("requested by " + NAME);
     reader.open("/inventory").awaitLive();
     waiting.locator("[data-do=approval]").click();
     Locator dialog = reader.page().locator("dialog[data-order=approval]");
     assertThat(dialog).containsText("the host burns");
-    assertThat(dialog).containsText("At risk now");
+    assertThat(dialog).containsText("Data at risk now");
     Locator approve = dialog.locator("[data-do=approve]");
     assertThat(approve).isDisabled();
     dialog.locator("[name=reason]").fill("I looked at the host");

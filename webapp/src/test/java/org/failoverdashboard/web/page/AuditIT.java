@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Looking for what people did, as page, by REST and as a file. */
+/** Tests audit log search and export in the browser and over REST. */
 @Tag("slow")
 final class AuditIT extends OneReader {
   private static final DateTimeFormatter AT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
   @Test
-  void whatSomebodyDidIsFoundByItsFiltersAndExported() {
+  void filtersFindUserActions() {
     pauseAndResume("before the zebrafish arrives", "the zebrafish swims");
 
     reader.signIn("/audit");
@@ -79,7 +79,7 @@ final class AuditIT extends OneReader {
         "/export?format=xml",
         "/export?to=now"
       })
-  void whatCannotBeTakenIsAProblem(String query) {
+  void invalidRequestReturnsProblem(String query) {
     var answer = client().send("GET", "/api/v1/audit" + query, "");
 
     assertThat(answer.status()).isEqualTo(400);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An address that leads nowhere says what is wrong with it, and the way back. */
+/** Tests the error pages for unknown or invalid URLs. */
 @Tag("long")
 final class BadAddressesIT extends OneReader {
   @ParameterizedTest
@@ -32,7 +32,7 @@ final class BadAddressesIT extends OneReader {
         "/no-such-page",
         "/no-such-page.xhtml"
       })
-  void whatDoesNotExistIsSaidSoWithTheWayBack(String path) {
+  void unknownUrlShowsNotFoundWithOverviewLink(String path) {
     reader.signIn("/").awaitLive();
 
     assertThat(reader.page().navigate(path).status()).isEqualTo(404);
@@ -43,7 +43,7 @@ final class BadAddressesIT extends OneReader {
   }
 
   @Test
-  void aMomentThatIsNoneSaysSoWithTheWayBack() {
+  void invalidTimeShowsErrorWithLiveViewLink() {
     reader.signIn("/clusters/orders?at=rubbish");
 
     assertThat(reader.find("#past-notice")).containsText("must be a time");
@@ -53,7 +53,7 @@ final class BadAddressesIT extends OneReader {
   }
 
   @Test
-  void aFilterThatAsksForWhatIsNotThereSaysSo() {
+  void unknownFilterValueShowsError() {
     reader.signIn("/?cluster=nobody&state=broken&tag=none").awaitLive();
 
     assertThat(reader.find("#filter-wrong"))

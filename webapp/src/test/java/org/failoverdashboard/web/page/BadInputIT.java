@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whatever is wrong in a form is said beside its field, and what was typed stays. */
+/** Tests that forms show errors next to their fields and keep the input. */
 @Tag("long")
 final class BadInputIT extends OneReader {
   BadInputIT() {
@@ -52,7 +52,7 @@ final class BadInputIT extends OneReader {
           /account                        | session          | ''               | end    | choose one
           /simulate                       | duration_s       | 3601             | start  | 3600
           """)
-  void isSaidBesideItsFieldAndWhatWasTypedStays(
+  void invalidFieldShowsErrorAndKeepsInput(
       String path, String name, String value, String button, String said) {
     reader.signIn(path).awaitLive();
     enter(name, value);
@@ -81,14 +81,14 @@ final class BadInputIT extends OneReader {
   }
 
   @Test
-  void whatTheDialogsOfAClusterCannotTakeIsSaidInThem() {
+  void clusterDialogsRejectInvalidReason() {
     reader.signIn("/clusters/orders").awaitLive();
     for (String kind : new String[] {"pause", "maintenance"}) {
       reader.find("#actions [data-do=" + kind + "]").click();
       Locator dialog = page.locator("dialog[data-order=" + kind + "]");
       dialog.locator("[name=reason]").fill("  ");
       dialog.locator("[type=submit]").click();
-      assertThat(dialog.locator(".field .ui-message-error")).hasText("Say why.");
+      assertThat(dialog.locator(".field .ui-message-error")).hasText("Enter a reason.");
       dialog.locator("[name=reason]").fill("x".repeat(2_001));
       dialog.locator("[type=submit]").click();
       assertThat(dialog.locator(".field .ui-message-error")).containsText("characters");

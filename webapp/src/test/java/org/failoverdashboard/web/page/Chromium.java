@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The machine's own Chromium, without a window. */
+/** Runs the installed Chromium headless. */
 public final class Chromium implements AutoCloseable {
   private static final List<String> NAMES =
       List.of("chromium", "chromium-browser", "google-chrome");
@@ -32,13 +32,13 @@ public final class Chromium implements AutoCloseable {
                           "--disable-component-update",
                           "--disable-sync")));
 
-  /** A page of a visitor nobody knows yet. */
+  /** Opens a page in a new browser context without cookies. */
   public Page page(String baseUrl, Look look) {
     BrowserContext visitor =
         browser.newContext(
             new Browser.NewContextOptions()
                 .setBaseURL(baseUrl)
-                // The program signs its own certificate.
+                // The server's certificate is self-signed.
                 .setIgnoreHTTPSErrors(true)
                 .setViewportSize(look.width, look.height)
                 .setColorScheme(look.scheme)

@@ -22,7 +22,7 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An administrator changes the configuration in Liberty's own console, while the program runs. */
+/** Tests configuration changes in Liberty's Admin Center at run time. */
 @Tag("long")
 final class ConsoleIT {
   private static final String PASSWORD = "of the console";
@@ -37,7 +37,7 @@ final class ConsoleIT {
   private final int otherPort = PortAllocator.shared().next();
 
   @Test
-  void aLogLevelALimitAndAPortAreInForceOnceTheyAreSaved() throws Exception {
+  void savedLogLevelLimitAndPortApplyWithoutRestart() throws Exception {
     int port = PortAllocator.shared().next();
     Files.createDirectories(own.getParent());
     Files.writeString(

@@ -13,10 +13,10 @@ import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The dashboard as somebody uses it in a browser, over the real program. */
+/** Tests the dashboard in a browser against a real installation. */
 final class DashboardIT extends OneReaderOfFaults {
   @Test
-  void aKillBecomesAnIncidentOnThePageWithoutReloadAndCanBeOpened() {
+  void primaryFailureShowsIncidentWithoutReload() {
     reader.signIn("/");
     assertThat(cluster("orders")).hasAttribute("data-diagnosis", "HEALTHY");
     page.evaluate("window.sameDocument = true");
@@ -43,7 +43,7 @@ final class DashboardIT extends OneReaderOfFaults {
     assertThat(reader.find("#figures [data-key='RTO']")).containsText("s");
     assertThat(reader.find("#figures [data-key='RPO']")).containsText("0 B");
     Locator decision = reader.find("#decisions [data-rule='primary-dead']").first();
-    assertThat(decision).containsText("says primary dead");
+    assertThat(decision).containsText("reports primary down");
     assertThat(decision).containsText("Candidates");
     assertThat(reader.find("#events [data-type='failover.step_intended']").first()).isVisible();
     page.waitForLoadState(LoadState.NETWORKIDLE);
@@ -54,7 +54,7 @@ final class DashboardIT extends OneReaderOfFaults {
     assertThat(reader.errors()).isEmpty();
   }
 
-  /** The overview in a tab that nobody looks at: browsers draw nothing there. */
+  /** Opens the overview as a background tab, where browsers do not render. */
   private Page behind() {
     Page behind = page.context().newPage();
     behind.addInitScript("window.requestAnimationFrame = () => 0");
@@ -64,7 +64,7 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   @Tag("slow")
-  void aClusterShowsWhoTookOverAndTheOldPrimaryAsAStandbyAgain() {
+  void clusterPageShowsNewPrimaryAndRejoinedStandby() {
     reader.signIn("/clusters/catalog");
     assertThat(nodes("STREAMING")).hasCount(1);
     page.evaluate("window.sameDocument = true");
@@ -95,7 +95,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aRegionShowsItsNodesOverAllClusters() {
+  void regionPageListsNodesOfAllClusters() {
     reader.signIn("/regions/us-west-2");
 
     assertThat(reader.find("#nodes-table tbody tr")).hasCount(1);
@@ -103,7 +103,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aFilterIsKeptInTheAddressAndShownToWhoeverOpensIt() {
+  void filterIsKeptInUrl() {
     reader.signIn("/?cluster=catalog");
 
     assertThat(reader.find("#clusters tr")).hasCount(1);
@@ -121,7 +121,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void everythingIsFoundByKeyboard() {
+  void searchAndShortcutsWorkByKeyboard() {
     reader.signIn("/").awaitLive();
 
     page.keyboard().press("/");
@@ -141,7 +141,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatCanBeDoneToAClusterIsFoundAndAsksFirst() {
+  void searchOpensClusterActionDialog() {
     reader.signIn("/").awaitLive();
 
     page.keyboard().press("/");
@@ -154,7 +154,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void arrowKeysMoveThroughTheHoneycomb() {
+  void arrowKeysMoveThroughRegionGrid() {
     reader.signIn("/").awaitLive();
     Locator first = reader.find(".cell a").first();
 
@@ -166,7 +166,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aFrozenPageStandsStillUntilItIsResumed() {
+  void shortcutFreezesAndResumesUpdates() {
     reader.signIn("/").awaitLive();
 
     page.keyboard().press("f");
@@ -176,7 +176,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void theThemeThatWasChosenStaysFromPageToPage() {
+  void themePersistsAcrossPages() {
     reader.signIn("/").awaitLive();
 
     reader.find("[data-do=display]").click();
@@ -187,7 +187,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatDoesNotExistIsSaidSoWithTheWayBack() {
+  void unknownUrlShowsNotFoundWithOverviewLink() {
     reader.signIn("/").awaitLive();
 
     for (String path :
@@ -201,7 +201,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whoeverSignsInIsLedToTheAddressThatWasAskedFor() {
+  void signInRedirectsToRequestedUrl() {
     reader.signIn("/clusters/orders?kiosk");
 
     page.waitForURL("**/clusters/orders?kiosk");
@@ -209,14 +209,14 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void nobodyIsLedToAnotherSite() {
+  void signInNeverRedirectsToAnotherSite() {
     reader.signIn("/login.xhtml?next=//elsewhere.example/").awaitLive();
 
     assertThat(page.url()).isEqualTo(system.program().program().uri() + "/");
   }
 
   @Test
-  void sayingTheWrongPasswordTellsNothingAboutTheName() {
+  void failedSignInDoesNotRevealWhetherUserExists() {
     reader.open("/").fillIn("admin", "wrong");
     String known = page.locator(".wrong").innerText();
     reader.open("/").fillIn("nobody", "wrong");
@@ -226,7 +226,7 @@ final class DashboardIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whoSignedOutIsAskedToSignInAgain() {
+  void pagesRequireSignInAfterSignOut() {
     reader.signIn("/");
     assertThat(cluster("orders")).isVisible();
 
@@ -239,7 +239,7 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   @Tag("slow")
-  void showsTheAgeOfItsDataWhileTheServerCannotBeReachedAndCatchesUp() {
+  void showsDataAgeWhileOfflineAndReconnects() {
     reader.signIn("/");
     assertThat(page.locator("#link")).containsText("Live");
 
@@ -255,7 +255,7 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   @Tag("slow")
-  void chartsAskForWhatTheyMissedWhileTheServerCouldNotBeReached() {
+  void chartsBackfillAfterReconnect() {
     reader.signIn("/clusters/orders").awaitLive();
     assertThat(reader.find("#charts canvas")).hasCount(4);
 
@@ -270,7 +270,7 @@ final class DashboardIT extends OneReaderOfFaults {
 
   @Test
   @Tag("slow")
-  void chartsAskAgainWhereTheirQuestionWasNotAnswered() {
+  void chartsRetryFailedRequest() {
     page.route("**/clusters/orders/samples", Route::abort, new Page.RouteOptions().setTimes(1));
 
     page.waitForResponse(

@@ -8,22 +8,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where there is nothing yet, a page says what to do next. */
+/** Tests that empty states suggest a next step. */
 final class EmptyPagesIT extends OneReader {
   @Test
-  void anOverviewOfNothingLeadsToWhereClustersAndRegionsAreDeclared() {
+  void emptyOverviewLinksToInventoryForms() {
     reader.signIn("/incidents").awaitLive();
     String nothing = nothing();
     reader.page().routeWebSocket("**/ws/v1/live**", route -> route.send(nothing));
     reader.open("/").awaitLive();
 
-    assertThat(reader.find("#no-region")).containsText("No region is declared yet");
-    assertThat(reader.find("#clusters-rest")).containsText("No cluster is watched yet");
-    assertThat(reader.find("#recent")).containsText("No incident so far");
-    assertThat(reader.find("#events")).containsText("Nothing happened so far");
+    assertThat(reader.find("#no-region")).containsText("No regions yet");
+    assertThat(reader.find("#clusters-rest")).containsText("No clusters yet");
+    assertThat(reader.find("#recent")).containsText("No incidents yet");
+    assertThat(reader.find("#events")).containsText("No events yet");
     reader.screenshot("overview-empty");
     assertThat(reader.violations()).isEmpty();
-    for (String next : List.of("Discover one", "import an inventory", "declare one")) {
+    for (String next : List.of("Discover one", "import an inventory", "enter one manually")) {
       reader.open("/").awaitLive();
       reader.find("#clusters-rest a:text-is('" + next + "')").click();
       assertThat(reader.find("[id='form']")).isVisible();
@@ -35,7 +35,7 @@ final class EmptyPagesIT extends OneReader {
   }
 
   @Test
-  void aFilterThatFindsNothingSaysHowToSeeAllAgain() {
+  void filterWithoutMatchesSuggestsReset() {
     reader.signIn("/?text=nothing-like-it").awaitLive();
 
     assertThat(reader.find("#no-region")).containsText("Reset the filter to see all");

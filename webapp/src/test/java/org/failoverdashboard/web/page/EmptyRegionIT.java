@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A region is emptied from its page, and brought home from there, on a desk and on a phone. */
+/** Tests region evacuation and failback at desktop and phone sizes. */
 @Tag("long")
 final class EmptyRegionIT {
-  /** As many presses as somebody has patience for. */
+  /** Maximum number of Tab presses to reach a control. */
   private static final int TABS = 80;
 
   private final Regions regions = Regions.get();
@@ -38,7 +38,7 @@ final class EmptyRegionIT {
 
   @ParameterizedTest
   @CsvSource({"1440, 900", "390, 844"})
-  void aRegionIsEmptiedAndBroughtHomeByKeyboard(int width, int height) {
+  void evacuatesAndFailsBackByKeyboard(int width, int height) {
     page.setViewportSize(width, height);
     reader.signIn("/regions/" + Regions.HOME).awaitLive();
 
@@ -51,7 +51,7 @@ final class EmptyRegionIT {
 
     page.waitForURL("**/moves/*");
     reader.inspect("region-emptying-" + width);
-    assertThat(reader.find("#badges")).containsText("Left something behind");
+    assertThat(reader.find("#badges")).containsText("Incomplete");
     assertThat(reader.find("#when")).containsText("new racks " + width);
     assertThat(reader.find("#clusters tr[data-cluster=alone]")).containsText("nobody to take over");
     Locator shop = reader.find("#clusters tr[data-cluster=shop]");
@@ -61,20 +61,20 @@ final class EmptyRegionIT {
 
     reader.open("/regions/" + Regions.HOME).awaitLive();
     assertThat(reader.find("#move")).containsText("closed");
-    assertThat(reader.find("#move")).containsText("Primaries stand here all the same: alone");
+    assertThat(reader.find("#move")).containsText("Primaries still in this region: alone");
     assertThat(reader.find("#actions [data-do=try-again]")).isVisible();
     reader.inspect("region-closed-" + width);
     press("return", "the racks are there");
     page.keyboard().press("Enter");
 
     page.waitForURL("**/moves/*");
-    assertThat(reader.find("h1")).containsText("Bring " + Regions.HOME + " home");
-    assertThat(reader.find("#badges")).containsText("Done");
+    assertThat(reader.find("h1")).containsText("Fail back to " + Regions.HOME);
+    assertThat(reader.find("#badges")).containsText("Completed");
     reader.inspect("region-home-" + width);
     assertThat(reader.errors()).isEmpty();
   }
 
-  /** Opens the dialog, says why, and stands on the button that orders it. */
+  /** Opens the dialog, enters the reason and focuses the submit button. */
   private Locator press(String what, String reason) {
     tabTo("#actions [data-do=" + what + "]");
     page.keyboard().press("Enter");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every page in light, in dark and on the narrowest phone: what axe says, and a screenshot. */
+/** Checks every page with axe and takes screenshots in light, dark and phone layouts. */
 @Tag("slow")
 final class EveryPageIT {
   /** Two rows, and one, in pixels. */
@@ -96,7 +96,7 @@ final class EveryPageIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1_366, 1_920})
-  void fitsOnScreensOfDesks(int width) {
+  void fitsDesktopScreens(int width) {
     for (Look look : new Look[] {Look.LIGHT, Look.DARK}) {
       try (Reader reader = new Reader(system, look)) {
         reader.page().setViewportSize(width, 900);

@@ -13,11 +13,11 @@ import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A failover, and the report that somebody reads and adds to afterwards. */
+/** Tests the incident report after a real failover. */
 @Tag("slow")
 final class IncidentReportIT extends OneReaderOfFaults {
   @Test
-  void aReportTellsTheWholeStoryAndTakesNotesAndFollowUps() {
+  void reportShowsIncidentAndAcceptsNotesAndFollowUps() {
     String id = failedOver();
     reader.signIn("/incidents/" + id).awaitLive();
 
@@ -25,7 +25,8 @@ final class IncidentReportIT extends OneReaderOfFaults {
     assertThat(reader.find("h1")).hasText("Incident report");
     assertThat(reader.find("#phases [data-phase='WRITABLE']")).isVisible();
     assertThat(reader.find("[data-key='rto']")).containsText("ms");
-    assertThat(reader.find("[data-rule='primary-dead']").first()).containsText("says primary dead");
+    assertThat(reader.find("[data-rule='primary-dead']").first())
+        .containsText("reports primary down");
     assertThat(reader.find("#steps tbody tr").first()).isVisible();
     assertThat(reader.find("figure[data-node] path.lag").first())
         .hasAttribute("d", Pattern.compile("M.*"));
@@ -44,7 +45,7 @@ final class IncidentReportIT extends OneReaderOfFaults {
     reader.field("due").fill("2026-12-24");
     reader.field("owner").fill("bob");
     reader.press("add");
-    assertThat(reader.find("li[data-done='false']")).containsText("bob, until 2026-12-24");
+    assertThat(reader.find("li[data-done='false']")).containsText("bob, due 2026-12-24");
     reader.screenshot("incident-report");
     assertThat(reader.violations()).isEmpty();
 
@@ -74,9 +75,9 @@ final class IncidentReportIT extends OneReaderOfFaults {
     assertThat(types).contains("node.state_changed", "incident.note_added");
   }
 
-  /** In words and units of people: it lasts for longer than anybody counts in milliseconds. */
+  /** The incident lasts over 10 s, so durations must not be shown in milliseconds. */
   @Test
-  void aFalseAlarmIsReportedAsOne() {
+  void recoveredPrimaryIsReportedAsFalseAlarm() {
     LabNode silent = system.catalog().primary().orElseThrow();
     reader.signIn("/").awaitLive();
     silent.server().pause();
@@ -89,14 +90,14 @@ final class IncidentReportIT extends OneReaderOfFaults {
       silent.server().resume();
     }
     system.program().awaitHealthy();
-    assertThat(reader.find("#incidents")).not().containsText("Needs an operator");
+    assertThat(reader.find("#incidents")).not().containsText("Action required");
 
     reader.open(incident + "/report");
     assertThat(reader.find("#summary-title"))
         .hasText(
             "False alarm of cluster catalog: "
                 + silent.name()
-                + " was suspected, and nothing was changed");
+                + " was suspected of failure; nothing was changed");
     assertThat(reader.find("main"))
         .not()
         .containsText(Pattern.compile("\\d\\d\\W?\\d{3} ms|FAILOVER|RECOVERED"));
@@ -105,7 +106,7 @@ final class IncidentReportIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatCannotBeTakenIsAProblem() {
+  void invalidRequestReturnsProblem() {
     String nobody = "/api/v1/incidents/00000000-0000-7000-8000-000000000000";
 
     assertThat(status("GET", nobody + "/report", "")).isEqualTo(404);

@@ -15,7 +15,7 @@ import org.failoverdashboard.web.system.Rest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The inventory as somebody edits it in a browser; what is wrong is said beside its field. */
+/** Tests editing the inventory in the browser. */
 @Tag("slow")
 final class InventoryPagesIT extends OneReader {
   private static final String FOUND = "/clusters/found";
@@ -31,7 +31,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void aRegionIsDeclaredChangedAndDeleted() {
+  void createsEditsAndDeletesRegion() {
     reader.signIn("/inventory/regions/new");
     reader.fill("code", "il-central-1");
     reader.fill("name", "Tel Aviv");
@@ -58,7 +58,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void everyFieldThatIsWrongSaysSoAndTheAddressStays() {
+  void allInvalidFieldsShowErrorsAndUrlIsKept() {
     reader.signIn("/inventory/regions/new");
     reader.fill("code", "eu-central-1");
     reader.fill("name", "Twice");
@@ -79,7 +79,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void aPolicyOutOfRangeIsRefusedBesideItsField() {
+  void outOfRangePolicyValueShowsFieldError() {
     reader.signIn("/inventory/clusters/catalog");
     reader.fill("probe_interval_ms", "-1");
     reader.press("save");
@@ -90,7 +90,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void thePageOfAClusterShowsThePolicyThatIsChangedWhileItIsOpen() {
+  void openClusterPageShowsPolicyChanges() {
     reader.signIn("/inventory/clusters/catalog");
     String before = reader.field("cool_down_ms").inputValue();
     Page open = page.context().newPage();
@@ -108,7 +108,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void thePauseButtonDoesWhatItSaysWhoeverWasQuicker() {
+  void pauseButtonDoesNotResumeAfterConcurrentPause() {
     reader.signIn("/inventory/clusters/catalog");
     assertThat(reader.field("pause")).hasText("Pause automatic actions");
     hold("pause");
@@ -129,7 +129,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void aServerIsAskedWhatTheProgramMayDoThere() {
+  void nodePageChecksPrivileges() {
     reader.signIn("/inventory/clusters/orders/nodes/orders-us-east-1");
     reader.press("ask");
 
@@ -139,7 +139,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void aServerThatDoesNotAnswerIsNotTakenIn() {
+  void unreachableNodeIsRejected() {
     reader.signIn("/inventory/clusters/catalog/nodes/new");
     reader.fill("name", "catalog-nowhere");
     page.locator("[id='form:region']").selectOption("us-west-2");
@@ -154,13 +154,13 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void anImportShowsWhatItWouldChangeBeforeItDoes() {
+  void importPreviewsChangesBeforeApplyingThem() {
     reader.signIn("/inventory/import");
     reader.fill(
         "document",
         "regions:\n  - {code: eu-west-1, name: Connemara, latitude: 53.3, longitude: -9.8}\n");
     reader.press("preview");
-    assertThat(page.getByText("This would change")).isVisible();
+    assertThat(page.getByText("Pending changes")).isVisible();
     assertThat(page.locator("main")).containsText("region eu-west-1");
     reader.open("/inventory");
     assertThat(page.getByText("Connemara")).hasCount(0);
@@ -169,7 +169,7 @@ final class InventoryPagesIT extends OneReader {
     String place = "regions:\n  - {code: qa-1, name: Doha, latitude: 25.3, longitude: 51.5}\n";
     reader.fill("document", place);
     reader.press("write");
-    assertThat(page.getByText("This was changed")).isVisible();
+    assertThat(page.getByText("Applied changes")).isVisible();
     assertThat(page.locator("main table")).containsText("region qa-1");
     reader.open("/inventory/regions/qa-1");
     reader.fill("confirm", "qa-1");
@@ -194,7 +194,7 @@ final class InventoryPagesIT extends OneReader {
   }
 
   @Test
-  void aClusterIsDiscoveredCreatedEditedExportedAndDeleted() throws IOException {
+  void discoversEditsExportsAndDeletesCluster() throws IOException {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =
         system.catalog().nodes().stream().filter(node -> node != primary).findFirst().orElseThrow();
@@ -214,8 +214,9 @@ final class InventoryPagesIT extends OneReader {
     reader.fill("addresses", standby.name() + " = 127.0.0.1:1");
     reader.fill("password", observer.password());
     reader.press("create");
-    assertThat(page.locator("main")).containsText("Not all of its servers were found");
-    assertThat(reader.message("incomplete")).containsText("Mend that, or tick this");
+    assertThat(page.locator("main")).containsText("Some nodes were not found:");
+    assertThat(reader.message("incomplete"))
+        .containsText("Fix the problems above, or select this option");
 
     reader.fill("addresses", standby.name() + " = 127.0.0.1:" + standby.server().port());
     reader.fill("password", observer.password());

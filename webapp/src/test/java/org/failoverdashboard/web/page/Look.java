@@ -3,7 +3,7 @@ package org.failoverdashboard.web.page;
 import com.microsoft.playwright.options.ColorScheme;
 import java.util.Locale;
 
-/** How somebody looks at a page. */
+/** Viewport size and color scheme of a test browser. */
 public enum Look {
   LIGHT(1440, 900, ColorScheme.LIGHT),
   DARK(1440, 900, ColorScheme.DARK),

@@ -6,10 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Random;
 
-/**
- * What the WebSocket would say of many regions with one node each: made from what it says of a few
- * real ones, so that it has the real form.
- */
+/** Generates WebSocket messages for many single-node regions from a real status response. */
 final class ManyRegions {
   private static final String[] STATES = {"DOWN", "LAGGING", "STALE", "UNKNOWN", "DISCONNECTED"};
 

@@ -44,7 +44,7 @@ final class ManyRegionsIT {
 
   @ParameterizedTest
   @EnumSource
-  void everyRegionHasItsCellTheWorstFirstAndReadable(Look look) {
+  void showsReadableCellPerRegionWorstFirst(Look look) {
     try (Reader reader = signedIn(look)) {
       new Told(reader, many::snapshot);
       openOverview(reader);
@@ -61,7 +61,7 @@ final class ManyRegionsIT {
   }
 
   @Test
-  void framesGoOnWhileAHundredChangesASecondComeIn() {
+  void keepsRenderingAtHundredChangesPerSecond() {
     try (Reader reader = signedIn(Look.LIGHT)) {
       Told told = new Told(reader, many::snapshot);
       openOverview(reader);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Somebody watches a hundred clusters leave a region, holds the move, and has it go on. */
+/** Tests the progress page of an evacuation of 100 clusters. */
 @Tag("long")
 final class MovePageIT {
   private static final int CLUSTERS = 100;
@@ -29,7 +29,7 @@ final class MovePageIT {
 
   @ParameterizedTest
   @EnumSource(names = {"LIGHT", "PHONE"})
-  void aHundredClustersAreWatchedHeldAndMoved(Look look) {
+  void evacuationCanBePausedResumedAndRetried(Look look) {
     try (Reader reader = new Reader(system, look)) {
       Page page = reader.page();
       page.route("**/api/v1/moves/" + id + "**", this::answer);
@@ -45,21 +45,21 @@ final class MovePageIT {
       reader.inspect("move-of-a-hundred");
 
       reader.find("[data-do=hold]").click();
-      assertThat(reader.find("#badges")).containsText("Held");
+      assertThat(reader.find("#badges")).containsText("Paused");
       reader.find("[data-do=go-on]").focus();
       page.keyboard().press("Enter");
-      assertThat(reader.find("#badges")).containsText("Under way");
+      assertThat(reader.find("#badges")).containsText("In progress");
       assertThat(sent).containsExactly("hold", "go-on");
 
       sent.add("end");
-      assertThat(reader.find("#badges")).containsText("Left something behind");
+      assertThat(reader.find("#badges")).containsText("Incomplete");
       assertThat(reader.find("#figures")).containsText("Longest outage");
       reader.inspect("move-of-a-hundred-ended");
       page.evaluate("window.print = () => { window.printed = true; }");
       reader.find("[data-do=print]").click();
       assertThat(page.evaluate("window.printed")).isEqualTo(true);
       reader.find("[data-do=try-again]").click();
-      assertThat(reader.find("#badges")).containsText("Under way");
+      assertThat(reader.find("#badges")).containsText("In progress");
       assertThat(reader.errors()).isEmpty();
     }
   }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What somebody on call does by the pages alone, on real faults: what they say is true, and the
- * next act is one press away, on a desk and on a phone.
+ * Tests on-call workflows against real faults: pages must be accurate and offer the next action, at
+ * desktop and phone sizes.
  */
 @Tag("slow")
 final class OnCallIT extends OneReaderOfFaults {
@@ -43,27 +43,27 @@ final class OnCallIT extends OneReaderOfFaults {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
   @Test
-  void aSilentPrimaryIsReplacedByWhoeverTakesTheRisk() {
+  void unresponsivePrimaryFailsOverAfterOverride() {
     LabNode silent = system.catalog().primary().orElseThrow();
     reader.signIn("/").awaitLive();
     silent.server().pause();
     try {
       Locator banner = reader.find(UNENDED + ":has-text('catalog')");
-      assertThat(banner).containsText("Needs an operator");
+      assertThat(banner).containsText("Action required");
       banner.locator("[data-key=act]").click();
 
       Locator dialog = dialog("failover");
       assertThat(dialog).containsText("two primaries");
       everywhere("on-call-silent", dialog.locator("[name=override]"));
       dialog.locator("[name=override]").check();
-      assertThat(dialog).containsText("Possible now");
+      assertThat(dialog).containsText("Ready to run");
       dialog.locator("[name=confirm]").fill("catalog");
       dialog.locator("[name=reason]").fill("the region is dark");
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
       dialog.locator("a[href*='/incidents/']").click();
       assertThat(reader.find("#figures [data-key=RPO]"))
-          .containsText(Pattern.compile("not proved|at least"));
+          .containsText(Pattern.compile("loss possible|at least"));
       everywhere("on-call-not-proved", reader.find("#figures [data-key=RPO]"));
     } finally {
       silent.server().resume();
@@ -72,7 +72,7 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aClusterThatConfirmsNoWriteIsAnIncidentUntilItGoesOnWithoutAStandby() throws SQLException {
+  void stalledCommitsIncidentEndsAfterCommitWithoutStandby() throws SQLException {
     LabNode primary = system.orders().primary().orElseThrow();
     List<LabNode> standbys =
         system.orders().nodes().stream().filter(node -> node != primary).toList();
@@ -81,15 +81,15 @@ final class OnCallIT extends OneReaderOfFaults {
     standbys.forEach(standby -> standby.server().stop(StopMode.IMMEDIATE));
     try {
       Locator banner = reader.find(UNENDED + ":has-text('orders')");
-      assertThat(banner).containsText("Needs an operator");
-      assertThat(banner).containsText(primary.name() + " does not get writes through");
-      assertThat(reader.find("#counters [data-key='Running incidents']")).containsText("1");
+      assertThat(banner).containsText("Action required");
+      assertThat(banner).containsText("writes are stalled on " + primary.name());
+      assertThat(reader.find("#counters [data-key='Active incidents']")).containsText("1");
       assertThat(page).hasTitle(Pattern.compile("\\(1\\) .*"));
       assertThat(reader.find("#regions-wrong")).containsText(primary.region());
       assertThat(downtime()).isGreaterThan(before);
       everywhere("on-call-stalled", banner.locator("[data-key=act]"));
       banner.locator("[data-do=take]").click();
-      assertThat(banner).containsText("You have it in hand");
+      assertThat(banner).containsText("You acknowledged");
       String incident = banner.locator("h2 a").getAttribute("href");
 
       reader.open("/clusters/orders?do=switchover");
@@ -101,10 +101,11 @@ final class OnCallIT extends OneReaderOfFaults {
       everywhere("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
       assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
-      assertThat(reader.find("#incidents")).not().containsText("Needs an operator");
+      assertThat(reader.find("#incidents")).not().containsText("Action required");
       reader.open(incident + "/report");
       assertThat(reader.find("#summary-title"))
-          .hasText("Stall of cluster orders: " + primary.name() + " did not get writes through");
+          .hasText(
+              "Write stall of cluster orders: " + primary.name() + " could not complete writes");
     } finally {
       standbys.forEach(standby -> standby.server().start());
       waitForStandbysAgain(primary);
@@ -130,7 +131,7 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aSwitchoverIsAnnouncedAsItIsDone() {
+  void switchoverPromotesPreviewedTarget() {
     LabNode primary = system.orders().primary().orElseThrow();
     reader.signIn("/clusters/orders?do=switchover").awaitLive();
     for (LabNode standby : system.orders().nodes()) {
@@ -152,7 +153,7 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whereNobodyCouldTakeOverNothingIsHealthy() throws SQLException {
+  void clusterWithoutCandidateIsNotHealthy() throws SQLException {
     LabNode standby =
         system.catalog().nodes().stream()
             .filter(node -> !node.isPrimary())
@@ -172,7 +173,7 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whereThereIsNoStandbyNoneIsSaidToStream() {
+  void clusterWithoutStandbyCannotFailOver() {
     ProgramClient client = system.program().client();
     String before = client.get("/api/v1/inventory").asText();
     client.postYaml(IMPORT, system.outsideTheLab());
@@ -189,13 +190,13 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatIsPausedIsSeenFirstSaysWhomToAskAndGoesOnByItself() {
+  void pauseShowsRequesterAndExpires() {
     reader.signIn("/clusters/orders?do=pause").awaitLive();
     assertThat(dialog("pause").locator("[name=lasts]")).hasValue("60");
     dialog("pause").locator("[name=reason]").fill("moving the site");
     dialog("pause").locator("[name=lasts]").selectOption("at");
     dialog("pause").locator("[type=submit]").click();
-    assertThat(dialog("pause")).containsText("Choose a moment that lies ahead.");
+    assertThat(dialog("pause")).containsText("Choose a time in the future.");
     dialog("pause").locator("[name=lasts]").selectOption("60");
     everywhere("on-call-pause", dialog("pause").locator("[name=lasts]"));
     dialog("pause").locator("[type=submit]").click();
@@ -203,7 +204,7 @@ final class OnCallIT extends OneReaderOfFaults {
 
     reader.open("/").awaitLive();
     Locator notice = reader.find("[data-paused=orders]");
-    assertThat(notice).containsText(Pattern.compile("until .*Ask admin: moving the site"));
+    assertThat(notice).containsText(Pattern.compile("until .*Set by admin: moving the site"));
     assertThat(reader.find("#counters [data-key='Clusters paused']")).containsText("1");
     everywhere("on-call-paused", reader.find("tr[data-cluster=orders] [data-label=State] .badge"));
 
@@ -218,7 +219,7 @@ final class OnCallIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aPausedClusterWhosePrimaryDiesIsResumedFromItsIncident() {
+  void pausedClusterCanBeResumedFromIncidentPage() {
     LabNode dead = system.catalog().primary().orElseThrow();
     String why = "{\"reason\": \"moving the site\"}";
     system.program().client().send("POST", "/api/v1/clusters/catalog/pause", why);
@@ -226,11 +227,11 @@ final class OnCallIT extends OneReaderOfFaults {
     dead.server().killHost();
 
     Locator banner = reader.find(UNENDED + ":has-text('catalog')");
-    assertThat(banner).containsText("Needs an operator");
+    assertThat(banner).containsText("Action required");
     assertThat(banner.locator("[data-key=act]")).hasText("Resume automatic actions …");
     banner.locator("h2 a").click();
     Locator present = reader.find("#present");
-    assertThat(present).containsText("Primary dead");
+    assertThat(present).containsText("Primary down");
     assertThat(present.locator("[data-box='" + dead.name() + "']")).containsText("Down");
     assertThat(reader.find("#player .said")).not().containsText("Healthy");
     everywhere("on-call-present", present.locator("[data-key=failover]"));
@@ -238,14 +239,14 @@ final class OnCallIT extends OneReaderOfFaults {
     reader.find("#acts [data-key=act]").click();
     dialog("pause").locator("[name=reason]").fill("shops have to sell");
     dialog("pause").locator("[type=submit]").click();
-    assertThat(reader.find("#badges")).not().containsText("Primary dead");
-    assertThat(reader.find("#incidents")).not().containsText("Needs an operator");
+    assertThat(reader.find("#badges")).not().containsText("Primary down");
+    assertThat(reader.find("#incidents")).not().containsText("Action required");
     assertThat(reader.errors()).isEmpty();
   }
 
   @Test
   @Tag("long")
-  void whatFailsOverByItselfLaterSaysWhenAndCanBeDoneNow() {
+  void cooldownShowsCountdownAndCanBeOverridden() {
     try {
       reader.signIn("/").awaitLive();
       LabNode first = system.orders().primary().orElseThrow();
@@ -258,11 +259,11 @@ final class OnCallIT extends OneReaderOfFaults {
       second.server().killHost();
 
       Locator banner = reader.find(UNENDED + ":has-text('primary " + second.name() + "')");
-      assertThat(banner).containsText("Fails over by itself in");
+      assertThat(banner).containsText("Automatic failover in");
       everywhere("on-call-cool-down", banner.locator("[data-key=act]"));
       banner.locator("[data-key=act]").click();
       dialog("failover").locator("[name=override][value=cool-down]").check();
-      assertThat(dialog("failover")).containsText("Possible now");
+      assertThat(dialog("failover")).containsText("Ready to run");
       dialog("failover").locator("[name=confirm]").fill("orders");
       dialog("failover").locator("[name=reason]").fill("shops have to sell");
       dialog("failover").locator("[data-do=order]").click();
@@ -275,7 +276,7 @@ final class OnCallIT extends OneReaderOfFaults {
 
   /** What the rules say of a full disk is tried with them; here is how it is shown. */
   @Test
-  void aFullDiskIsLeftByAFailoverOnlyByWhoeverTakesTheRisk() {
+  void failoverOnFullDiskRequiresOverride() {
     page.route(
         "**/clusters/catalog/failover",
         route ->
@@ -292,7 +293,7 @@ final class OnCallIT extends OneReaderOfFaults {
     assertThat(dialog).containsText("Make room on its disk");
     everywhere("on-call-no-room", dialog.locator("[name=override]"));
     dialog.locator("[name=override]").check();
-    assertThat(dialog).containsText("Possible now");
+    assertThat(dialog).containsText("Ready to run");
     assertThat(reader.errors()).isEmpty();
   }
 

@@ -4,7 +4,7 @@ import com.microsoft.playwright.Page;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.AfterEach;
 
-/** Each test has a reader of its own in front of the pages of the running system. */
+/** Base class that gives each test its own browser. */
 abstract class OneReader {
   final RunningSystem system = RunningSystem.get();
   final Reader reader;

@@ -1,6 +1,6 @@
 package org.failoverdashboard.web.page;
 
-/** For tests that trouble the clusters: after each they are healthy again. */
+/** Base class for tests that inject faults. Waits for healthy clusters after each test. */
 abstract class OneReaderOfFaults extends OneReader {
   @Override
   void tidyUp() {

@@ -9,18 +9,18 @@ import org.failoverdashboard.lab.LabNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What somebody orders on the page of a cluster, each in a dialog of its own. */
+/** Tests the operation dialogs of the cluster page. */
 @Tag("long")
 final class OrderDialogsIT extends OneReaderOfFaults {
-  /** As many presses as somebody has patience for. */
+  /** Maximum number of Tab presses to reach a control. */
   private static final int TABS = 60;
 
   @Test
-  void aSwitchoverSaysWhatWillHappenAsksWhyAndShowsItsSteps() {
+  void switchoverShowsPreviewRequiresReasonAndShowsSteps() {
     LabNode old = system.orders().primary().orElseThrow();
     Locator dialog = open("switchover");
 
-    assertThat(dialog).containsText("Possible now");
+    assertThat(dialog).containsText("Ready to run");
     assertThat(dialog).containsText("becomes the primary");
     assertThat(dialog.locator("[data-do=order]")).isDisabled();
     dialog.locator("[name=reason]").fill("new kernel");
@@ -43,7 +43,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aSwitchoverIsOrderedByKeyboardAloneAndOnceThoughItsAnswerIsLost() {
+  void switchoverRunsOnceWhenResubmittedAfterLostResponse() {
     LabNode old = system.orders().primary().orElseThrow();
     reader.signIn("/clusters/orders").awaitLive();
     loseFirstAnswer();
@@ -54,10 +54,10 @@ final class OrderDialogsIT extends OneReaderOfFaults {
     assertThat(dialog.locator("[name=target]")).isFocused();
     reader.tabTo("dialog[open] [name=reason]", TABS);
     page.keyboard().type("no mouse at hand");
-    assertThat(dialog).containsText("Possible now");
+    assertThat(dialog).containsText("Ready to run");
     reader.tabTo("dialog[open] [data-do=order]", TABS);
     page.keyboard().press("Enter");
-    assertThat(dialog).containsText("It is unknown whether this was ordered");
+    assertThat(dialog).containsText("The request may have been received");
     page.keyboard().press("Enter");
 
     assertThat(dialog.locator("[data-state=COMPLETED]")).isVisible();
@@ -86,7 +86,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aForcedFailoverSaysWhoBlocksItWhatIsAtRiskAndWantsTheClustersName() {
+  void forcedFailoverShowsBlockersAndRiskAndRequiresConfirmation() {
     String before = system.program().client().get("/api/v1/inventory").asText();
     LabNode dead = system.catalog().primary().orElseThrow();
     declare(before.replaceAll("automatic_failover: true", "automatic_failover: false"));
@@ -94,7 +94,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
     try {
       reader.signIn("/clusters/catalog").awaitLive();
       dead.server().killHost();
-      assertThat(reader.find("#badges")).containsText("Primary dead");
+      assertThat(reader.find("#badges")).containsText("Primary down");
       reader.find("#actions [data-do=failover]").click();
       Locator dialog = page.locator("dialog[data-order=failover]");
       assertBlocked(dialog);
@@ -104,7 +104,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
       resume.locator("[type=submit]").click();
 
       assertThat(resume).isHidden();
-      assertThat(dialog).containsText("Possible now");
+      assertThat(dialog).containsText("Ready to run");
       assertThat(dialog.locator(".rehearsed")).containsText("becomes the primary");
       assertThat(dialog.locator(".rehearsed")).containsText("at risk");
       reader.screenshot("dialog-failover-possible");
@@ -151,7 +151,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aNodeIsWorkedOnAndGivenBackWithAReason() {
+  void startsAndEndsMaintenanceWithReason() {
     LabNode primary = system.orders().primary().orElseThrow();
     LabNode node =
         system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
@@ -166,7 +166,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
 
     reader.find("#actions [data-do=maintenance]").click();
     assertThat(dialog.locator("[name=node]")).hasValue(node.name());
-    assertThat(dialog.locator("[type=submit]")).hasText("End its maintenance");
+    assertThat(dialog.locator("[type=submit]")).hasText("End maintenance");
     dialog.locator("[name=reason]").fill("done");
     dialog.locator("[type=submit]").click();
 
@@ -183,7 +183,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aFailoverOfAHealthyPrimaryIsNotPossibleAndWantsTheClustersName() {
+  void failoverOfHealthyPrimaryIsDisabled() {
     Locator dialog = open("failover");
 
     assertThat(dialog).containsText("Not possible");
@@ -197,13 +197,13 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatWouldHappenIsAskedAgainWhileTheDialogIsOpen() {
+  void previewRefreshesWhileDialogIsOpen() {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =
         system.catalog().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
     reader.signIn("/clusters/catalog?do=switchover");
     Locator dialog = page.locator("dialog[data-order=switchover]");
-    assertThat(dialog).containsText("Possible now");
+    assertThat(dialog).containsText("Ready to run");
     dialog.locator("[name=reason]").fill("new kernel");
 
     work(standby, true);
@@ -213,7 +213,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
     } finally {
       work(standby, false);
     }
-    assertThat(dialog).containsText("Possible now");
+    assertThat(dialog).containsText("Ready to run");
     assertThat(dialog.locator("[name=reason]")).hasValue("new kernel");
     assertThat(reader.errors()).isEmpty();
   }
@@ -225,7 +225,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aDrillGoesThereAndBackWhereThePolicyAllowsIt() {
+  void drillSwitchesOverAndBackWhenPolicyAllows() {
     String before = system.program().client().get("/api/v1/inventory").asText();
     LabNode home = system.orders().primary().orElseThrow();
     reader.signIn("/clusters/orders").awaitLive();
@@ -235,7 +235,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
     try {
       reader.find("#actions [data-do=drill]").click();
       Locator dialog = page.locator("dialog[data-order=drill]");
-      assertThat(dialog).containsText("Possible now");
+      assertThat(dialog).containsText("Ready to run");
       dialog.locator("[name=reason]").fill("once a month");
       assertThat(reader.violations()).isEmpty();
       reader.screenshot("dialog-drill");
@@ -251,7 +251,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aClusterIsPausedAndResumedWithAReason() {
+  void pausesAndResumesClusterWithReason() {
     Locator dialog = open("pause");
     assertThat(reader.violations()).isEmpty();
     dialog.locator("[name=reason]").fill("maintenance of the network");

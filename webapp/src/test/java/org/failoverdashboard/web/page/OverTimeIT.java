@@ -14,13 +14,13 @@ import org.failoverdashboard.lab.fixture.SqlClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What charts tell of any stretch of time that samples are kept of, on a desk and on a phone. */
+/** Tests time range charts at desktop and phone sizes. */
 @Tag("slow")
 final class OverTimeIT extends OneReader {
   private static final Pattern FIXED = Pattern.compile(".*[?&]from=.*&to=.*");
 
   @Test
-  void aStretchIsChosenZoomedAndSentToSomebodyElse() {
+  void timeRangeCanBeSelectedZoomedAndShared() {
     system.anIncidentOfOrders();
     reader.signIn("/clusters/orders").awaitLive();
     assertThat(reader.find("#charts")).isVisible();
@@ -30,7 +30,7 @@ final class OverTimeIT extends OneReader {
     assertThat(page).hasURL(Pattern.compile(".*\\?range=hour"));
     assertThat(reader.find(".range-charts .u-over")).hasCount(4);
     assertThat(reader.find("ol [data-mark]:has(a[href*='/incidents/'])").first()).isVisible();
-    assertThat(reader.find(".since-when")).containsText("The longest delay in this time was");
+    assertThat(reader.find(".since-when")).containsText("The longest delay in this period was");
     reader.inspectEverywhere("over-an-hour");
 
     Locator plot = reader.find(".range-charts .u-over").first();
@@ -60,7 +60,7 @@ final class OverTimeIT extends OneReader {
   }
 
   @Test
-  void clustersAreComparedAndWhoIsUnknownIsSaid() {
+  void comparesClustersAndRejectsUnknownName() {
     reader.signIn("/clusters/orders?range=hour").awaitLive();
     assertThat(reader.find(".range-charts .u-over")).hasCount(4);
     reader.find(".ranges summary").click();
@@ -89,7 +89,7 @@ final class OverTimeIT extends OneReader {
   }
 
   @Test
-  void sinceWhenAStandbyLagsStandsBesideTheCharts() throws SQLException {
+  void chartsShowWhenStandbyStartedLagging() throws SQLException {
     LabNode primary = system.catalog().primary().orElseThrow();
     LabNode standby =
         system.catalog().nodes().stream()
@@ -109,7 +109,8 @@ final class OverTimeIT extends OneReader {
 
       assertThat(reader.find(".since-when"))
           .containsText(
-              Pattern.compile(standby.name() + " lags since .*\\d\\d:\\d\\d .*more than"));
+              Pattern.compile(
+                  standby.name() + " has been lagging since .*\\d\\d:\\d\\d .*more than"));
       reader.inspectEverywhere("lags-since");
     } finally {
       SqlClient.on(standby).execute("select pg_wal_replay_resume()");

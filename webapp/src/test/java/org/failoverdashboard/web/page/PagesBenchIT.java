@@ -86,7 +86,7 @@ final class PagesBenchIT {
   private final AtomicReference<@Nullable WebSocketRoute> socket = new AtomicReference<>();
 
   @Test
-  void aThousandRegionsAreThereAtOnceMoveSmoothlyAndDoNotGrow() throws IOException {
+  void thousandRegionsMeetLoadFrameRateAndMemoryTargets() throws IOException {
     try (Reader reader = new Reader(system, Look.LIGHT)) {
       reader.signIn("/incidents").awaitLive();
       Page page = reader.page();

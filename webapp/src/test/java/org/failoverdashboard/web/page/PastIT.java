@@ -27,10 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/**
- * A failover that is watched while it happens, and looked at again afterwards: by REST, with the
- * slider, and on pages as of a moment.
- */
+/** Compares the live view of a failover with its history in REST, replay and historical pages. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class PastIT {
@@ -79,7 +76,7 @@ final class PastIT {
   }
 
   @Test
-  void whatWasPushedLiveIsToldAgainOfTheSameMoments() {
+  void historyMatchesLiveUpdates() {
     assertThat(diagnoses()).contains("PRIMARY_DEAD", "HEALTHY");
 
     pushed.forEach((at, live) ->
@@ -89,7 +86,7 @@ final class PastIT {
   }
 
   @Test
-  void aPlaybackHoldsEveryPushedStateInItsOrder() {
+  void playbackContainsAllLiveStatesInOrder() {
     JsonNode played = get("/playback?from=" + begun + "&to=" + pushed.lastKey().plusSeconds(1));
 
     List<String> frames = new ArrayList<>();
@@ -106,7 +103,7 @@ final class PastIT {
   }
 
   @Test
-  void theSliderShowsWhatWasPushedAtEachMoment() {
+  void replaySliderMatchesLiveUpdates() {
     readers.push(new Reader(system, Look.LIGHT));
     reader().signIn("/incidents/" + incident).awaitLive();
     Locator slider = reader().find("#player input[type=range]");
@@ -166,14 +163,14 @@ final class PastIT {
   }
 
   @Test
-  void pagesShowTheMomentThatStandsInTheirAddressAndOfferNothingToDo() {
+  void historicalPagesShowSelectedTimeAndAreReadOnly() {
     Instant dead = whileDead();
     readers.push(new Reader(system, Look.PHONE));
     reader().signIn("/clusters/catalog?at=" + dead).awaitLive();
 
     assertThat(reader().find("#past-notice")).containsText("UTC");
     assertThat(reader().find("#past-notice")).containsText("Europe/Berlin");
-    assertThat(reader().find("#badges")).containsText("Primary dead");
+    assertThat(reader().find("#badges")).containsText("Primary down");
     assertThat(reader().find("#actions button")).hasCount(0);
     assertThat(reader().find("#what-if")).isHidden();
     reader().inspect("cluster-past");
@@ -193,14 +190,14 @@ final class PastIT {
   }
 
   @Test
-  void thePastIsReachedFromAPageAndWhatLiesInTheFutureIsRefused() {
+  void timePickerRejectsFutureAndExpiredTimes() {
     readers.push(new Reader(system, Look.LIGHT));
     reader().signIn("/clusters/catalog").awaitLive();
 
     reader().find("[data-do=past]").click();
     reader().find("#past-moment").fill("2199-01-01T00:00:01");
     reader().find("#past [type=submit]").click();
-    assertThat(reader().find("#past-wrong")).hasText("This moment lies in the future.");
+    assertThat(reader().find("#past-wrong")).hasText("This time is in the future.");
     reader().find("#past-moment").fill("2001-01-01T00:00:01");
     reader().find("#past [type=submit]").click();
     assertThat(reader().find("#past-notice")).containsText("lies before what is remembered");
@@ -210,7 +207,7 @@ final class PastIT {
   }
 
   @Test
-  void whatCannotBeToldIsAProblemThatSaysWhy() {
+  void invalidHistoryRequestReturnsProblem() {
     String future = system.time().now().plusSeconds(3_600).toString();
 
     assertThat(refusal("/status?as_of=" + future)).contains("lies in the future");
@@ -230,7 +227,7 @@ final class PastIT {
   }
 
   @Test
-  void whatWasDecidedIsDecidedAgainUnderAnotherPolicyAndNothingIsTouched() {
+  void reevaluationWithDifferentPolicyChangesNothing() {
     readers.push(new Reader(system, Look.PHONE));
     reader().signIn("/incidents/" + incident).awaitLive();
     JsonNode before = get("");
@@ -253,7 +250,7 @@ final class PastIT {
   }
 
   @Test
-  void underThePolicyOfThenTheRecordedRulesDecideTheSame() {
+  void reevaluationWithEquivalentPolicyGivesSameDecisions() {
     JsonNode again = redecide("{\"drills_allowed\": true}").body();
 
     assertThat(again.path("differs").asBoolean()).isFalse();
@@ -267,7 +264,7 @@ final class PastIT {
   }
 
   @Test
-  void whatCannotBeDecidedAgainIsAProblemThatSaysWhy() {
+  void invalidReevaluationReturnsProblem() {
     assertThat(redecide("{}").body().toString()).contains("name at least one value");
     assertThat(redecide("{\"silence_limit_ms\": 1}").body().toString())
         .contains("policy.silence_limit_ms");

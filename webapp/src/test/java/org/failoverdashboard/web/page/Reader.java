@@ -15,7 +15,7 @@ import org.assertj.core.api.Assertions;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.system.RunningSystem;
 
-/** Somebody in front of the pages of the running program. */
+/** Drives the dashboard in a browser as one user. */
 final class Reader implements AutoCloseable {
   /** What the build installed from the front end's lock file. */
   private static final Path AXE = Path.of("target/frontend/node_modules/axe-core/axe.min.js");
@@ -65,7 +65,7 @@ final class Reader implements AutoCloseable {
     return errors;
   }
 
-  /** Opens an address as somebody who has to sign in first. */
+  /** Opens a path and signs in as admin. */
   Reader signIn(String path) {
     page.navigate(path);
     fillIn("admin", program.adminPassword());
@@ -73,7 +73,7 @@ final class Reader implements AutoCloseable {
   }
 
   void fillIn(String user, String password) {
-    page.getByLabel("Name").fill(user);
+    page.getByLabel("Username").fill(user);
     page.getByLabel("Password").fill(password);
     page.locator("button[type=submit]").click();
   }
@@ -107,7 +107,7 @@ final class Reader implements AutoCloseable {
     field(button).click();
   }
 
-  /** As somebody without a mouse gets there, by at most so many presses of Tab. */
+  /** Presses Tab until the element has the focus, up to the given limit. */
   void tabTo(String selector, int presses) {
     for (int press = 0; press < presses; press++) {
       page.keyboard().press("Tab");

@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** People are let in, choose their password, see what they may do, and are sent away. */
+/** Tests user management and role-dependent page content. */
 @Tag("slow")
 final class RolesInPagesIT extends OneReader {
   private static final String GIVEN = "given by somebody else 1";
   private static final String OWN = "chosen by myself 2 alone";
 
   @Test
-  void somebodyIsLetInSeesAndIsSentAway() {
+  void viewerHasReadOnlyAccessUntilDeleted() {
     reader.signIn("/access/people/new");
     reader.fill("name", "page.viewer");
     reader.fill("password", "short");
@@ -29,15 +29,15 @@ final class RolesInPagesIT extends OneReader {
     written("operator:ordesr");
     reader.press("save");
     assertThat(reader.message("grants")).containsText("Did you mean orders?");
-    assertThat(page.getByLabel("Where role 1 counts")).containsText("ordesr (no such cluster)");
+    assertThat(page.getByLabel("Scope of role 1")).containsText("ordesr (no such cluster)");
     reader.fill("password", GIVEN);
-    page.getByLabel("Where role 1 counts").selectOption("");
+    page.getByLabel("Scope of role 1").selectOption("");
     page.locator("[aria-label='Role 1']").selectOption("viewer");
     assertThat(reader.violations()).isEmpty();
     reader.screenshot("rights-chosen");
     reader.press("save");
     page.waitForURL("**/access");
-    assertThat(page.getByText("has to change the password").first()).isVisible();
+    assertThat(page.getByText("must change password").first()).isVisible();
     assertThat(reader.violations()).isEmpty();
 
     try (Reader other = new Reader(system, Look.DARK)) {
@@ -74,7 +74,7 @@ final class RolesInPagesIT extends OneReader {
   }
 
   @Test
-  void whoCouldDoSomethingIsTold() {
+  void accessReviewListsPermittedUsers() {
     reader.signIn("/access?could=act&on=orders#could");
 
     assertThat(page.locator("#could")).containsText("admin");
@@ -85,13 +85,13 @@ final class RolesInPagesIT extends OneReader {
   }
 
   @Test
-  void aScreenOnTheWallSignsInOnceAndMaySeeOnly() {
+  void wallDisplayStaysSignedInAndIsReadOnly() {
     reader.signIn("/access/keys");
     reader.fill("name", "wall");
-    page.getByLabel("For a screen on the wall").check();
+    page.getByLabel("Wall display key").check();
     reader.press("create");
     String secret = page.locator("#secret").innerText();
-    assertThat(page.locator("main")).containsText("sign in with the name wall");
+    assertThat(page.locator("main")).containsText("sign in with the username wall");
     assertThat(page.locator("tr:has-text('wall') [data-label=Expires]")).hasText("never");
     assertThat(reader.violations()).isEmpty();
     reader.screenshot("keys-screen");

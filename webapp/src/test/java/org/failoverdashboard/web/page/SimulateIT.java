@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults that somebody simulates in a browser, on the lab and where there is none. */
+/** Tests fault simulation in the browser, on lab nodes and on other nodes. */
 @Tag("long")
 final class SimulateIT {
   /** The most that is real in a lab. */
@@ -42,7 +42,7 @@ final class SimulateIT {
   }
 
   @Test
-  void aLagOnTheLabIsSeenInChartAndMapAndStopped() {
+  void labLagAppearsInChartAndMapUntilStopped() {
     String before = client().get("/api/v1/inventory").asText();
     client().postYaml(IMPORT, before.replaceAll("lag_warning_ms: \\d+", "lag_warning_ms: 1000"));
     try {
@@ -95,9 +95,9 @@ final class SimulateIT {
     assertThat(reader.errors()).isEmpty();
   }
 
-  /** What the legend of "Delay of replay" tells where the pointer is, at its newest end. */
+  /** Checks the newest value in the legend of the replay delay chart. */
   private void assertDelayInTheChart(LabNode standby) {
-    Locator chart = reader.find("#charts figure:has-text('Delay of replay')");
+    Locator chart = reader.find("#charts figure:has-text('Replay delay')");
     chart.locator(".u-over").scrollIntoViewIfNeeded();
     BoundingBox plot = chart.locator(".u-over").boundingBox();
     page.mouse().move(plot.x + plot.width - 2, plot.y + plot.height / 2);
@@ -107,7 +107,7 @@ final class SimulateIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"node", "link", "region"})
-  void everyOtherFaultOnTheLabIsRealAndSeenUntilAllIsStopped(String kind) {
+  void labFaultsAreRealUntilStopped(String kind) {
     LabNode standby = standbyOf(system.catalog());
     Locator row = reader.find("#nodes-table tr[data-node='" + standby.name() + "']");
     reader.signIn("/simulate");
@@ -144,7 +144,7 @@ final class SimulateIT {
   }
 
   @Test
-  void whereThereIsNoLabItIsOnlyShown() {
+  void faultOutsideLabIsDisplayOnly() {
     String before = client().get("/api/v1/inventory").asText();
     client().postYaml(IMPORT, system.outsideTheLab());
     try {
@@ -171,7 +171,7 @@ final class SimulateIT {
   }
 
   @Test
-  void whatIsWrongIsSaidBesideItsFieldAndBadAddressesToo() {
+  void invalidFieldsAndUrlParametersShowErrors() {
     reader.signIn("/simulate");
     reader.field("fault").selectOption("lag");
     reader.field("lag_ms").fill("late");
@@ -203,7 +203,7 @@ final class SimulateIT {
     reader.open("/simulate?target=node:orders/nobody");
     assertThat(reader.find("main .notice").first()).containsText("There is no node:orders/nobody");
     reader.open("/simulate?fault=flood");
-    assertThat(reader.find("main .notice").first()).containsText("No fault is called flood");
+    assertThat(reader.find("main .notice").first()).containsText("Unknown fault: flood");
     assertThat(reader.errors()).isEmpty();
   }
 

@@ -12,15 +12,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three clusters of five that nothing answers of: the storm brake goes on, and an operator takes it
- * off.
- */
+/** Tests the circuit breaker's notice and release, with three of five clusters unreachable. */
 @Tag("long")
 final class StormBrakePageIT extends OneReader {
   private static final String IMPORT = "/api/v1/inventory/import?dry_run=false";
 
-  /** Nobody listens there. */
+  /** A cluster on a closed port. */
   private static final String GONE =
       """
         - name: gone-%1$d
@@ -63,7 +60,7 @@ final class StormBrakePageIT extends OneReader {
     notice.locator("button").click();
     Locator dialog = reader.find("dialog[data-order=storm-brake]");
     dialog.locator("[type=submit]").click();
-    assertThat(dialog).containsText("Say why.");
+    assertThat(dialog).containsText("Enter a reason.");
     assertThat(reader.violations()).isEmpty();
     reader.screenshot("dialog-storm-brake");
     dialog.locator("[name=reason]").fill("these three are being moved");

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tags as somebody gives them in a form, sees them, and filters by them; on the narrowest phone.
- */
+/** Tests editing tags and filtering by them on a phone. */
 @Tag("slow")
 final class TagsIT extends OneReader {
   private static final String IMPORT = "/api/v1/inventory/import";
@@ -37,7 +35,7 @@ final class TagsIT extends OneReader {
   }
 
   @Test
-  void aTagThatIsSetFiltersTheOverviewTogetherWithAllElseAndStaysInTheAddress() {
+  void tagFilterCombinesWithOthersAndIsKeptInUrl() {
     reader.signIn("/inventory/clusters/catalog");
     assertThat(reader.field("tags")).hasValue("team:shop, tier-2");
     reader.fill("cool_down_ms", "61000");
@@ -72,7 +70,7 @@ final class TagsIT extends OneReader {
   }
 
   @Test
-  void whatIsTaggedMeanwhileComesAndGoesWithoutAReload() {
+  void tagChangesUpdateFilterWithoutReload() {
     reader.signIn("/?tag=tier-1").awaitLive();
     page.evaluate("window.sameDocument = true");
     assertThat(reader.find("#clusters tr")).hasCount(1);
@@ -88,7 +86,7 @@ final class TagsIT extends OneReader {
   }
 
   @Test
-  void aRegionIsFoundByItsTagAndLeadsToAllThatHasIt() {
+  void searchFindsRegionByTag() {
     reader.signIn("/inventory/regions/us-west-2");
     reader.fill("tags", "west-coast");
     reader.press("save");
@@ -110,10 +108,10 @@ final class TagsIT extends OneReader {
   }
 
   @Test
-  void theWallScreenShowsWhatTheOverviewIsFilteredBy() {
+  void wallDisplayKeepsOverviewFilter() {
     reader.signIn("/?tag=tier-2").awaitLive();
     page.keyboard().press("Control+k");
-    page.keyboard().type("wall-screen");
+    page.keyboard().type("wall display");
     page.keyboard().press("Enter");
 
     page.waitForURL("**/?tag=tier-2&kiosk=");
@@ -125,7 +123,7 @@ final class TagsIT extends OneReader {
   }
 
   @Test
-  void aTagThatIsNoneIsRefusedBesideItsField() {
+  void invalidTagShowsFieldError() {
     reader.signIn("/inventory");
     page.waitForURL("**/inventory");
     for (String path : List.of("clusters/orders", "clusters/new", "regions/us-west-2")) {

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a reader's pages are told comes from the test, instead of the server. */
+/** Replaces the server's WebSocket with messages from the test. */
 final class Told {
   private final AtomicReference<@Nullable WebSocketRoute> socket = new AtomicReference<>();
 

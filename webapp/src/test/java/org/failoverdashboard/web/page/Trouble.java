@@ -7,9 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the WebSocket would say of a fleet in trouble: what it says of a real one, with more in it.
- */
+/** Generates WebSocket messages with added incidents from a real status response. */
 final class Trouble {
   private final JsonNodeFactory json = JsonNodeFactory.instance;
   private final ObjectNode picture;

@@ -8,31 +8,31 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What must not be overlooked when much happens at once. */
+/** Tests that urgent incidents stay visible when there are many. */
 @Tag("slow")
 final class TroubleIT extends OneReader {
   private final Trouble trouble =
       new Trouble(system.program().client().get("/api/v1/status"), system.time().now());
 
   @Test
-  void whatNeedsAnOperatorStandsAboveWhatEndedHoweverMuchIsNewer() {
+  void blockedIncidentsSortAboveNewerOnes() {
     trouble.incidents(1, "BLOCKED").incidents(1, "RUNNING").incidents(7, "RESOLVED");
     told();
 
     Locator banners = reader.find("#incidents article");
     assertThat(banners).hasCount(5);
-    assertThat(banners.first()).containsText("Needs an operator");
-    assertThat(banners.nth(1)).containsText("Running");
+    assertThat(banners.first()).containsText("Action required");
+    assertThat(banners.nth(1)).containsText("Active");
     reader.screenshot("overview-trouble");
     assertThat(reader.violations()).isEmpty();
     reader.find("#incidents > p a").click();
     assertThat(reader.page()).hasURL(Pattern.compile(".*/incidents"));
-    assertThat(reader.find("#list tr").first()).containsText("Needs an operator");
+    assertThat(reader.find("#list tr").first()).containsText("Action required");
     assertThat(reader.errors()).isEmpty();
   }
 
   @Test
-  void whatWaitsForAnOperatorIsCountedWhereThereIsNoRoomForAll() {
+  void overflowCountsBlockedIncidents() {
     trouble.incidents(7, "BLOCKED").incidents(1, "RUNNING");
     told();
 
@@ -41,7 +41,7 @@ final class TroubleIT extends OneReader {
   }
 
   @Test
-  void aFrozenPageSaysThatIncidentsBegan() {
+  void frozenPageAnnouncesNewIncidents() {
     Told told = told();
     reader.page().keyboard().press("f");
     assertThat(reader.find("#link")).containsText("Frozen");
@@ -49,7 +49,8 @@ final class TroubleIT extends OneReader {
     told.push(trouble.begun("RUNNING"));
     told.push(trouble.begun("BLOCKED"));
 
-    assertThat(reader.find("#begun")).containsText("2 incidents began since.");
+    assertThat(reader.find("#begun"))
+        .containsText("2 incidents started since the page was frozen.");
     assertThat(reader.page()).hasTitle(Pattern.compile("\\(2\\) .*"));
     assertThat(reader.find("#incidents article")).hasCount(0);
     assertThat(reader.violations()).isEmpty();
@@ -59,7 +60,7 @@ final class TroubleIT extends OneReader {
   }
 
   @Test
-  void whatIsOnlySimulatedIsMarkedWhereverItIsCountedOrDrawn() {
+  void simulatedFaultsAreLabeledEverywhere() {
     trouble.simulatedOutage();
     told();
     String region = trouble.firstRegion();

@@ -23,9 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * What somebody reads off the pages of a lab to which nothing happens, but for a frozen standby.
- */
+/** Tests page content for healthy clusters and for a frozen standby. */
 @Tag("slow")
 final class WhatPagesTellIT extends OneReaderOfFaults {
   /** Of {@link Chromium}'s visitors. */
@@ -61,13 +59,13 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void theOverviewShowsAFrozenStandbyOnTheMapAmongTheRegionsAndInTheCounters() {
+  void overviewShowsFrozenStandbyInMapGridAndCounters() {
     LabNode standby = standbyOf(system.catalog());
     reader.signIn("/").awaitLive();
     assertThat(counter("Clusters healthy")).containsText("2 of 2");
     assertThat(counter("Nodes serving")).containsText("5 of 5");
     assertThat(reader.find("#events li time").first()).isVisible();
-    assertThat(reader.find("#observers li").first()).containsText("Watching");
+    assertThat(reader.find("#observers li").first()).containsText("Monitoring");
     awaitOnMap("good", true);
     assertThat(pixels("failed")).isZero();
 
@@ -83,7 +81,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
       reader.screenshot("overview-down");
       screenshotWithoutColours("overview-down-without-colours");
       assertSearchLeadsTo(standby);
-      assertThat(row(standby).locator("[data-label='Seen']"))
+      assertThat(row(standby).locator("[data-label='Last seen']"))
           .hasText(Pattern.compile("\\d+ s ago|.* min .*ago"));
     } finally {
       standby.server().resume();
@@ -121,7 +119,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aClusterShowsWhoStreamsToWhomHowFarWhatWouldHappenAndWhatIsAllowed() {
+  void clusterPageShowsTopologyLagPredictionAndPolicy() {
     LabNode primary = system.orders().primary().orElseThrow();
     LabNode standby =
         system.orders().nodes().stream().filter(n -> n != primary).findFirst().orElseThrow();
@@ -149,7 +147,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void chartsBeginBeforeThePageWasOpenedAndGoOn() {
+  void chartsCombineStoredAndLiveSamples() {
     reader.signIn("/incidents").awaitLive();
     Instant opened = system.time().now();
     reader.open("/clusters/orders").awaitLive();
@@ -178,7 +176,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aRegionTellsWhatWouldHappenWithoutIt() {
+  void regionPageShowsImpactOfRegionFailure() {
     LabNode primary = system.orders().primary().orElseThrow();
     reader.signIn("/regions/" + primary.region()).awaitLive();
 
@@ -211,7 +209,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void whatChangesWhileAPageIsFrozenIsShownWhenItIsResumed() {
+  void changesWhileFrozenAppearOnResume() {
     reader.signIn("/clusters/catalog").awaitLive();
     try (Reader other = new Reader(system, Look.DARK)) {
       other.signIn("/clusters/catalog").awaitLive();
@@ -229,7 +227,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void timesAreThoseOfWhereTheReaderIsWithUtcAtHandOrUtc() {
+  void timesUseSelectedTimeZone() {
     reader.signIn("/").awaitLive();
     reader.find("[data-do=freeze]").click();
     Locator time = reader.find("#events li time").first();
@@ -245,7 +243,7 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
   }
 
   @Test
-  void aWallScreenShowsStatesAndNothingToPress() {
+  void wallDisplayHasNoControls() {
     reader.signIn("/?kiosk").awaitLive();
 
     assertThat(reader.find(".cell").first()).isVisible();

@@ -24,7 +24,7 @@ class WordsTest {
   private final Words words = new Words();
 
   @Test
-  void numbersAndTimesAreToldAsPeopleReadThem() {
+  void formatsNumbersAndTimes() {
     assertThat(words.utc(AT)).isEqualTo("2026-11-24 03:14:07.123 UTC");
     assertThat(words.millis(12480.4)).isEqualTo("12.5 s");
     assertThat(words.bytes(0L)).isEqualTo("0 B");
@@ -33,11 +33,12 @@ class WordsTest {
     assertThat(words.lasting(AT, AT.plusSeconds(200))).isEqualTo("3 min 20 s");
     assertThat(words.lasting(AT, AT.plusSeconds(7_320))).isEqualTo("2 h 2 min");
     assertThat(words.constant("STREAMING_AGAIN")).isEqualTo("Streaming again");
+    assertThat(words.constant(IncidentPhase.ORDERED)).isEqualTo("Requested");
     assertThat(words.lasting(AT, null)).isEqualTo("–");
   }
 
   @Test
-  void aLineBreaksWhereTheLagWasNotKnownAndAnOutageIsABar() {
+  void unknownLagBreaksLineAndOutageDrawsBar() {
     Point known = point(0, 1, new Band(1, 1, 2, 2));
     Point greatest = point(1, 1, new Band(1, 1, 4, 4));
     Point dead = point(2, 0, null);
@@ -52,38 +53,39 @@ class WordsTest {
 
   /** Of long ago the hour alone is kept in which the whole incident lies. */
   @Test
-  void theLagOfASinglePointIsALineOverTheWholeIncident() {
+  void singleSampleSpansWholeIncident() {
     assertThat(drawing(point(0, 1, new Band(1, 1, 2, 2))).getLine()).isEqualTo("M0.0 1.0h720");
     assertThat(drawing(point(0, 0, null)).getLine()).isEmpty();
   }
 
   @Test
-  void whatMayBeLostIsUnknownWhereNobodyToldItOfAPromotion() {
+  void rpoIsUnknownWhenPromotionRecordedNone() {
     assertThat(words.rpo(incident(null, null))).isEqualTo("–");
     assertThat(words.rpo(incident("orders-us", null))).isEqualTo("unknown");
     assertThat(words.rpo(incident("orders-us", 0L))).isEqualTo("0 B");
   }
 
   @Test
-  void whatNobodyProvedIsTheLeastThatMayBeLost() {
-    assertThat(words.rpo(incident("orders-us", null, false))).isEqualTo("not proved");
-    assertThat(words.rpo(incident("orders-us", 0L, false))).isEqualTo("not proved");
+  void rpoIsLowerBoundWhenLossIsNotExcluded() {
+    assertThat(words.rpo(incident("orders-us", null, false))).isEqualTo("loss possible");
+    assertThat(words.rpo(incident("orders-us", 0L, false))).isEqualTo("loss possible");
     assertThat(words.rpo(incident("orders-us", 16_794L, false))).isEqualTo("at least 16.4 kB");
   }
 
   @Test
-  void aFalseAlarmIsHeadedAsOne() {
+  void headlineReflectsIncidentOutcome() {
     assertThat(words.headline(incident("orders-us", 0L)))
         .isEqualTo("Failover of cluster orders: orders-eu → orders-us");
     assertThat(words.headline(open(IncidentPhase.SUSPECTED)))
         .isEqualTo(
-            "Suspicion of cluster orders: orders-eu cannot be used by the observer, and nothing is"
-                + " proved");
+            "Suspected failure of cluster orders: orders-eu is unavailable to this"
+                + " instance; the failure is not confirmed");
     assertThat(words.headline(open(IncidentPhase.SUSPECTED, IncidentPhase.BLOCKED)))
-        .isEqualTo("Outage of cluster orders: orders-eu is lost, and nobody has taken over");
+        .isEqualTo("Outage of cluster orders: orders-eu failed and no standby was promoted");
     assertThat(words.headline(recovered()))
         .isEqualTo(
-            "False alarm of cluster orders: orders-eu was suspected, and nothing was changed");
+            "False alarm of cluster orders: orders-eu was suspected of failure; nothing"
+                + " was changed");
   }
 
   private static Incident recovered() {
