@@ -45,8 +45,8 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of a primary {@code alpha} and two standbys {@code beta} and {@code gamma}, commits
- * waiting for any one of them, with what was observed of it; every test changes what it is about.
+ * Builds a test cluster and its observations. By default it has the primary {@code alpha} and the
+ * standbys {@code beta} and {@code gamma}, one of which must confirm each commit.
  */
 public final class TestCluster {
   public static final long NOW = Duration.ofMinutes(10).toNanos();
@@ -95,7 +95,7 @@ public final class TestCluster {
     return new Node(id, name, "region-" + name, address, address, Promotion.ALLOWED, 0, false);
   }
 
-  /** All stream, everybody stands at position 1000. */
+  /** All standbys are streaming, and every node is at position 1000. */
   public static TestCluster healthy() {
     return new TestCluster().writes("alpha", 1000).streams("beta", 1000).streams("gamma", 1000);
   }
@@ -117,7 +117,7 @@ public final class TestCluster {
         .receivesNothing("gamma", 1000);
   }
 
-  /** Whoever cut beta is gone, and what it recorded as well. */
+  /** Beta was detached by a failover whose record was lost. */
   public static TestCluster leftCut() {
     return healthy().refusesForLong("alpha").cut("beta", 1000);
   }
@@ -153,7 +153,7 @@ public final class TestCluster {
     return this;
   }
 
-  /** Whose commits on the primary wait for nobody; before it writes. */
+  /** Sets the synchronous commit exemptions of later observations. */
   public TestCluster exempt(String... owners) {
     exempt = List.of(owners);
     return this;
@@ -171,7 +171,7 @@ public final class TestCluster {
     return this;
   }
 
-  /** Whatever was observed, this is made of it. */
+  /** Forces the diagnosis, regardless of the observations. */
   public TestCluster diagnosed(Diagnosis.Kind kind) {
     diagnosed = kind;
     return this;
@@ -219,12 +219,12 @@ public final class TestCluster {
     return this;
   }
 
-  /** An operator orders a failover, and lifts these. */
+  /** Adds a manual failover request with the given overrides. */
   public TestCluster ordered(String... lifts) {
     return orderedFor(null, lifts);
   }
 
-  /** An operator orders that this node becomes the primary, and lifts these. */
+  /** Adds a manual failover request with a target and overrides. */
   public TestCluster orderedFor(@Nullable String target, String... lifts) {
     NodeId id = target == null ? null : node(target).id();
     order = new Order(Actor.person("ops"), "because I say so", id, Set.of(lifts));
@@ -387,7 +387,7 @@ public final class TestCluster {
     return streams(name, position, 1, "alpha");
   }
 
-  /** It was cut: it has no upstream any more. */
+  /** The node is a detached standby. */
   public TestCluster cut(String name, long position) {
     return cut(name, position, position);
   }
@@ -405,7 +405,7 @@ public final class TestCluster {
         });
   }
 
-  /** It streams that timeline from that node; from nobody that it would name, where null. */
+  /** The node streams the given timeline from an upstream; null if it reports none. */
   public TestCluster streams(String name, long position, int timeline, @Nullable String from) {
     return receives(name, position, timeline, "streaming", from);
   }
@@ -439,7 +439,7 @@ public final class TestCluster {
         name, position, answer -> answer.senders = sender(standby, "async", new Lsn(position)));
   }
 
-  /** Its receiver has not got through to anybody yet. */
+  /** The node's WAL receiver is still connecting. */
   public TestCluster connects(String name, long position) {
     return receives(name, position, 1, "connecting", "alpha");
   }
@@ -550,7 +550,7 @@ public final class TestCluster {
     return saw(name, new ProbeResult.Failed(kind, kind.name()));
   }
 
-  /** What a server says of itself: where a test changes nothing, that all is well. */
+  /** A mutable server state with healthy defaults. */
   private final class Answer {
     private final boolean inRecovery;
     private final int timeline;
@@ -650,7 +650,7 @@ public final class TestCluster {
         1);
   }
 
-  /** Its standbys had confirmed everything before what the test tells of. */
+  /** Adds an earlier observation in which the standbys had confirmed all WAL. */
   private ClusterObservations longWatched(Observation first, ClusterObservations observations) {
     ServerState state = first.answer().filter(it -> !it.inRecovery()).orElse(null);
     if (state == null) {

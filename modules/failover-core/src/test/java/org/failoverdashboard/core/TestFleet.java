@@ -27,8 +27,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /**
- * Many clusters over several regions, each with its primary in the region that is named first: as
- * an observer sees them at {@link TestCluster#NOW}, two seconds after some of it fell silent.
+ * Builds a multi-region fleet as observed at {@link TestCluster#NOW}, two seconds after an outage
+ * began. Each cluster's primary is in its first region.
  */
 public final class TestFleet {
   private static final long LOST = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
@@ -82,7 +82,7 @@ public final class TestFleet {
     return this;
   }
 
-  /** Somebody works on the primaries of these clusters. */
+  /** Puts the primaries of these clusters in maintenance. */
   public TestFleet maintenance(Integer... numbers) {
     maintenance.addAll(List.of(numbers));
     return this;
@@ -99,19 +99,19 @@ public final class TestFleet {
     return this;
   }
 
-  /** What is there was last asked before the others fell silent. */
+  /** The region was last probed before the outage. */
   public TestFleet unasked(String code) {
     unasked.add(code);
     return this;
   }
 
-  /** Each server is asked every so many milliseconds. */
+  /** Sets the probe interval. */
   public TestFleet askedEvery(long milliseconds) {
     policy = policy.with(PolicyField.PROBE_INTERVAL_MS, milliseconds);
     return this;
   }
 
-  /** A primary may be silent for so many milliseconds. */
+  /** Sets the silence limit. */
   public TestFleet silenceLimit(long milliseconds) {
     policy = policy.with(PolicyField.SILENCE_LIMIT_MS, milliseconds);
     return this;

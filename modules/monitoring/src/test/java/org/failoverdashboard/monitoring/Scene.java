@@ -23,8 +23,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as it is seen while time passes. Times are ms on the observer's monotonic clock, which
- * begins at an arbitrary negative number, as clocks may.
+ * Builds the observations of a test cluster over time. Times are milliseconds on a monotonic clock
+ * with an arbitrary negative origin.
  */
 public final class Scene {
   private static final long ORIGIN_NANOS = -1_234_567_890_123L;
@@ -93,19 +93,19 @@ public final class Scene {
     return observed(name, new ProbeResult.Failed(kind, kind.name()));
   }
 
-  /** A small write was tried, with that result. */
+  /** Records the result of a test write. */
   public Scene checked(String name, WriteCheck.Result result) {
     seen = seen.checked(new NodeId(id(name)), new WriteCheck(nowNanos(), result));
     return this;
   }
 
-  /** The records say that it was the primary before. */
+  /** Records the node as a former primary. */
   public Scene replaced(String name) {
     seen = seen.replacing(Set.of(new NodeId(id(name))));
     return this;
   }
 
-  /** Somebody who acted on a standby saw it stream from that node. */
+  /** Records that a failover saw the standby streaming from the given node. */
   public Scene streams(String standby, String from) {
     seen = seen.streams(new NodeId(id(standby)), replicationAddress(from), nowNanos());
     return this;

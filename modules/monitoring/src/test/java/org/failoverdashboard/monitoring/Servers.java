@@ -11,7 +11,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/** What servers say of themselves. Round trips take no time. */
+/** Creates server states for tests, with a round trip of zero. */
 public final class Servers {
   private static final int VERSION = 180_006;
 
@@ -84,7 +84,7 @@ public final class Servers {
     return told(state, state.receiverName(), state.senders(), recovery, null);
   }
 
-  /** That state where the commits of those owners wait for no standby. */
+  /** Returns a copy in which the given owners are exempt from synchronous commit. */
   public static ServerState exempting(ServerState state, String... owners) {
     return told(state, null, state.senders(), null, List.of(owners));
   }

@@ -11,13 +11,13 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 import org.junit.jupiter.api.Test;
 
-/** Nothing is promoted into a region that is being emptied. */
+/** Tests that the primary is not moved into a region that is being evacuated. */
 class ClosedRegionTest {
   private final Snapshot healthy = TestCluster.healthy().snapshot();
   private final Snapshot closed = healthy.closing(Set.of("region-alpha", "region-beta"));
 
   @Test
-  void neitherBySwitchoverNorByFailover() {
+  void switchoverAndFailoverSkipClosedRegions() {
     Decision planned = SwitchoverRules.decide(closed, null, Readiness.CLEAR);
     Decision lost = closed.ifPrimaryDied().decide();
 
@@ -29,29 +29,28 @@ class ClosedRegionTest {
             null, "stands in region-beta, which is closed: name it, or bring the region home");
   }
 
-  /** There may be no other left. */
+  /** It may be the only standby left. */
   @Test
-  void aFailoverTakesWhomSomebodyNamesThere() {
+  void failoverAcceptsExplicitTargetInClosedRegion() {
     Snapshot ordered =
         TestCluster.dead().orderedFor("beta").snapshot().closing(Set.of("region-beta"));
 
     assertThat(ordered.decide().first().orElseThrow().node().name()).isEqualTo("beta");
   }
 
-  /** Only a failover takes whom somebody names there. */
+  /** Only a failover accepts an explicit target in a closed region. */
   @Test
-  void whoeverNamesAStandbyThereForASwitchoverIsNotToldToNameIt() {
+  void switchoverRefusesExplicitTargetInClosedRegion() {
     Decision named =
         SwitchoverRules.decide(closed, TestCluster.healthy().node("beta").id(), Readiness.CLEAR);
 
     assertThat(named.outcome()).isEqualTo(Outcome.REFUSE);
     assertThat(named.reason())
-        .isEqualTo("beta stands in region-beta, which is closed: bring the region home");
+        .isEqualTo("beta is in region region-beta, which is closed; fail back the region first");
   }
 
-  /** Though a lost primary may be replaced there, one that does well is to leave. */
   @Test
-  void aSwitchoverDoesNotStayInTheRegion() {
+  void switchoverLeavesClosedRegionButFailoverMayStay() {
     Snapshot two =
         new TestCluster()
             .writes("alpha", 1000)
@@ -67,7 +66,7 @@ class ClosedRegionTest {
   }
 
   @Test
-  void amongEqualsTheOneElsewhereGoesFirst() {
+  void openRegionWinsAmongEqualCandidates() {
     Snapshot two =
         TestCluster.healthy()
             .region("beta", "region-alpha")
@@ -83,7 +82,7 @@ class ClosedRegionTest {
   }
 
   @Test
-  void aStandbyKeepsUpWhileAPrimaryMayWaitForIt() {
+  void standbyKeepsUpOnlyWithinLagLimit() {
     long most = SwitchoverTargets.MOST_LAG;
     Snapshot lagging =
         new TestCluster()
@@ -104,7 +103,7 @@ class ClosedRegionTest {
 
   /** All servers of a region start at once, and one is later than the other. */
   @Test
-  void whoeverWouldWaitForAStandbyThatStillStartsDoesNotKeepUpYet() {
+  void targetIsNotReadyWhileItsSynchronousStandbyIsStarting() {
     Snapshot starting = TestCluster.healthy().receivesNothing("gamma", 1000).snapshot();
 
     assertThat(SwitchoverTargets.keepsUp(healthy, TestCluster.healthy().node("beta").id()))
@@ -115,13 +114,13 @@ class ClosedRegionTest {
     Snapshot ofTwo =
         new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000).snapshot();
     assertThat(SwitchoverTargets.keepsUp(ofTwo, TestCluster.healthy().node("beta").id()))
-        .as("nobody is waited for who never comes")
+        .as("there is no other standby to wait for")
         .isTrue();
   }
 
-  /** A switchover cuts its feeder first: it is ordered once it follows the primary. */
+  /** A switchover detaches its upstream first, so it must stream from the primary directly. */
   @Test
-  void aCascadeDoesNotKeepUpWithThePrimary() {
+  void cascadingStandbyIsNotReadyForSwitchover() {
     Snapshot cascading = TestCluster.healthy().streams("gamma", 1000, 1, "beta").snapshot();
 
     assertThat(SwitchoverTargets.keepsUp(cascading, TestCluster.healthy().node("beta").id()))
@@ -131,7 +130,7 @@ class ClosedRegionTest {
   }
 
   @Test
-  void whatIsOpenAgainCounts() {
+  void reopeningRegionsRestoresObservations() {
     assertThat(closed.closing(Set.of()).observations()).isEqualTo(healthy.observations());
   }
 }

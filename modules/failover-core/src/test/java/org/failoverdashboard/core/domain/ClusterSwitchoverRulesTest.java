@@ -29,7 +29,7 @@ class ClusterSwitchoverRulesTest {
   }
 
   /**
-   * @param says part of the reason; null where it may begin
+   * @param says part of the refusal; null if the switchover can start
    */
   private record Case(
       TestCluster main,
@@ -49,41 +49,41 @@ class ClusterSwitchoverRulesTest {
   }
 
   private static Stream<Case> cases() {
-    PatroniCluster silent = PatroniCluster.silent("nobody answers");
+    PatroniCluster silent = PatroniCluster.silent("timed out");
     return Stream.of(
         with(MAIN, STANDBY, null),
-        with(silent, STANDBY, "nobody answers"),
-        with(MAIN, silent, "nobody answers"),
+        with(silent, STANDBY, "timed out"),
+        with(MAIN, silent, "timed out"),
         with(MAIN, patroni("delta", "standby_leader", true), "is paused"),
-        with(MAIN, patroni("delta", "leader", false), "has to be a main cluster"),
-        with(patroni("alpha", "standby_leader", false), STANDBY, "has to be a main cluster"),
+        with(MAIN, patroni("delta", "leader", false), "must be a main cluster"),
+        with(patroni("alpha", "standby_leader", false), STANDBY, "must be a main cluster"),
         with(TestCluster.healthy().paused(), west().streams("delta", 1000), "paused"),
         with(
             TestCluster.healthy().receivesNothing("alpha", 1000),
             west().streams("delta", 1000),
-            "takes no writes"),
+            "does not accept writes"),
         new Case(
             TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MOST_LAG),
             MAIN,
             west().streams("delta", 1000),
             STANDBY,
             null),
-        with(TestCluster.dead(), west().streams("delta", 1000), "takes no writes"),
+        with(TestCluster.dead(), west().streams("delta", 1000), "does not accept writes"),
         with(
             TestCluster.healthy(),
             west().neverPromote("delta").streams("delta", 1000),
-            "never to be promoted"),
-        with(TestCluster.healthy(), west().receivesNothing("delta", 1000), "does not stream"),
-        with(TestCluster.healthy(), west().streams("delta", 1000, 2, "vip"), "does not stream"),
+            "excluded from promotion"),
+        with(TestCluster.healthy(), west().receivesNothing("delta", 1000), "is not streaming"),
+        with(TestCluster.healthy(), west().streams("delta", 1000, 2, "vip"), "is not streaming"),
         with(
             TestCluster.healthy().writes("alpha", 1000 + (17L << 20)),
             west().streams("delta", 1000),
-            "lags 17.0 MB behind"));
+            "is 17.0 MB behind"));
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void itBeginsOnlyWhereItCanEnd(Case it) {
+  void startsOnlyWhenAllPreconditionsHold(Case it) {
     Decision decision =
         ClusterSwitchoverRules.decide(
             it.main().snapshot(),
@@ -102,7 +102,7 @@ class ClusterSwitchoverRulesTest {
     "1000, 2, alpha, false",
     "1000, 1, beta, false",
   })
-  void allIsReceivedByWhoeverStreamsFromTheOldLeaderAndStandsAtItsEnd(
+  void walIsCompleteOnlyWhenDirectStandbyReachesFormerLeadersPosition(
       long position, int timeline, String from, boolean received) {
     TestCluster main = TestCluster.healthy().receivesNothing("alpha", 1000);
     TestCluster standby = west().streams("delta", position, timeline, from);

@@ -19,12 +19,12 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.junit.jupiter.api.Test;
 
-/** What would be done, said before it happens. */
+/** Tests the what-if decisions for the loss of a primary or a region. */
 class ExplainTest {
   private final TestCluster cluster = TestCluster.healthy();
 
   @Test
-  void theLossOfThePrimaryLeavesBothStandbysToChooseFrom() {
+  void primaryLossOffersBothStandbysAsCandidates() {
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
@@ -34,13 +34,12 @@ class ExplainTest {
     assertThat(decision.loss()).isEqualTo(new Loss.Unwaited(0, List.of()));
   }
 
-  /**
-   * What a session chooses for itself nobody can know; what its role is told to choose is known.
-   */
+  /** Role settings can be read, unlike a session's own settings. */
   @Test
-  void whoDoesNotWaitForAStandbyIsNamedInWhatIsSaidOfTheLoss() {
+  void lossEstimateNamesRolesExemptFromSynchronousCommit() {
     assertThat(cluster.snapshot().ifPrimaryDied().decide().reason())
-        .contains("nothing acknowledged is lost, unless a session chose not to wait for a standby");
+        .contains(
+            "no acknowledged commit is lost, unless a session opted out of synchronous commit");
 
     Decision decision =
         cluster.exempt("ROLE app").writes("alpha", 1300).snapshot().ifPrimaryDied().decide();
@@ -49,16 +48,17 @@ class ExplainTest {
     assertThat(decision.loss()).isEqualTo(new Loss.Unwaited(300, List.of("ROLE app")));
     assertThat(decision.reason())
         .contains(
-            "nothing acknowledged is lost, except to those who do not wait for a standby: ROLE app");
+            "no acknowledged commit is lost, except where synchronous commit is reduced"
+                + " or disabled: ROLE app");
 
     Decision silent = cluster.snapshot().ifRegionLost("region-alpha").decide();
 
     assertThat(silent.rule()).isEqualTo("silent-without-quorum");
-    assertThat(silent.reason()).contains("these do not wait for a standby: ROLE app");
+    assertThat(silent.reason()).contains("synchronous commit is disabled for ROLE app");
   }
 
   @Test
-  void whatForbidsItIsSaidBeforeItMatters() {
+  void reportsVetoesBeforePrimaryFails() {
     cluster.automaticFailover(false);
 
     Decision decision = cluster.snapshot().ifPrimaryDied().decide();
@@ -68,15 +68,16 @@ class ExplainTest {
   }
 
   @Test
-  void whoeverHasNoControlDatabaseIsToldHowClientsGetAPrimaryAllTheSame() {
+  void suggestsManualPromotionWhenControlDatabaseIsDown() {
     Decision decision = cluster.controlDatabaseDown().snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("control-database-down");
-    assertThat(decision.reason()).contains("clients are led to a standby that is promoted by hand");
+    assertThat(decision.reason())
+        .contains("if you promote a standby yourself, clients are routed to it");
   }
 
   @Test
-  void whatTheCoolDownForbidsIsDoneWhenItIsOver() {
+  void predictsFailoverAtEndOfCoolDown() {
     Duration ago = Duration.ofSeconds(46);
     Snapshot died =
         cluster
@@ -91,9 +92,8 @@ class ExplainTest {
         .hasValueSatisfying(in -> assertThat(in.toSeconds()).isEqualTo(14));
   }
 
-  /** An observer that does not lead is asked as well, and says what the one that does would do. */
   @Test
-  void whoDoesNotLeadSaysWhatWhoeverLeadsWouldDo() {
+  void nonLeaderPredictsLeadersDecision() {
     cluster.following();
 
     assertThat(cluster.snapshot().ifPrimaryDied().decide().vetoes())
@@ -104,7 +104,7 @@ class ExplainTest {
   }
 
   @Test
-  void whoKeepsHandsOffIsSaidWithTheReason() {
+  void pauseAndMaintenanceVetoesIncludeUserAndReason() {
     HandsOff said = new HandsOff(Actor.person("ann"), Instant.EPOCH, "new kernel");
     cluster.paused(said).maintenance("alpha", said).maintenance("beta", said);
 
@@ -122,31 +122,31 @@ class ExplainTest {
         .extracting(Veto::reason)
         .contains(
             "the cluster is paused by an operator (ann: new kernel)",
-            "the primary is in maintenance (ann: new kernel): nothing may be done to it");
+            "the primary is in maintenance (ann: new kernel) and must not be changed");
   }
 
   @Test
-  void aStormThatNoLostRegionExplainsWouldStayOne() {
-    Storm storm = new Storm(3, 9, Duration.ZERO, "all over the world");
+  void trippedCircuitBreakerVetoesRegionLossFailover() {
+    Storm storm = new Storm(3, 9, Duration.ZERO, "across several regions");
 
     Decision decision = cluster.snapshot().inStorm(storm).ifRegionLost("region-alpha").decide();
 
     assertThat(decision.rule()).isEqualTo("vetoed");
-    assertThat(decision.reason()).contains("3 of 9 clusters fail together");
+    assertThat(decision.reason()).contains("3 of 9 clusters are failing at once");
     assertThat(decision.vetoes()).extracting(Veto::guard).containsExactly("storm-brake");
   }
 
   @Test
-  void theLossOfThePrimarysRegionAloneIsTheLossOfThePrimary() {
+  void losingPrimaryRegionCausesFailover() {
     Decision decision = cluster.snapshot().ifRegionLost("region-alpha").decide();
 
     assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
-    assertThat(decision.reason()).contains("if region region-alpha were lost now");
+    assertThat(decision.reason()).contains("assuming that region region-alpha fails now");
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
   }
 
   @Test
-  void standbysOfTheLostRegionAreNoCandidatesAndNoWitnessesOfWhatWasAcknowledged() {
+  void standbysInLostRegionAreExcludedFromCandidatesAndQuorum() {
     TestCluster together = cluster.region("beta", "region-alpha");
 
     Decision decision = together.snapshot().ifRegionLost("region-alpha").decide();
@@ -160,7 +160,7 @@ class ExplainTest {
   }
 
   @Test
-  void aRegionFallsSilentAndMayGoOnServingItsOwnClients() {
+  void regionLossWithAsynchronousReplicationIsRefused() {
     TestCluster asynchronous =
         new TestCluster()
             .synchronous("")
@@ -175,7 +175,7 @@ class ExplainTest {
   }
 
   @Test
-  void aRegionOfStandbysOnlyIsMissedAndNobodyIsPromoted() {
+  void losingStandbyRegionOnlyDegradesCluster() {
     Decision decision = cluster.snapshot().ifRegionLost("region-beta").decide();
 
     assertThat(decision.rule()).isEqualTo("degraded");
@@ -183,15 +183,15 @@ class ExplainTest {
   }
 
   @Test
-  void aPrimaryWhoseStandbysAllStandInTheLostRegionConfirmsNothing() {
+  void losingAllSynchronousStandbysStallsCommits() {
     Snapshot lost = inBeta("beta", "gamma").snapshot().ifRegionLost("region-beta");
     Decision decision = lost.decide();
 
     assertThat(decision.rule()).isEqualTo("commits-stalled");
     assertThat(decision.reason())
         .isEqualTo(
-            "no write would be confirmed without region region-beta: commits would wait for 1"
-                + " synchronous standbys and have 0");
+            "no write would be acknowledged without region region-beta: commits would"
+                + " wait for 1 synchronous standbys and have 0");
     assertThat(Quorum.whyWritesWait(lost, decision)).contains(decision.reason());
 
     Snapshot alone =
@@ -208,9 +208,8 @@ class ExplainTest {
     assertThat(Quorum.whyWritesWait(alone, alone.decide())).isEmpty();
   }
 
-  /** Whoever streams from another standby confirms nothing to the primary. */
   @Test
-  void aCascadeThatIsLeftDoesNotCountForThePrimary() {
+  void remainingCascadingStandbyDoesNotConfirmCommits() {
     Snapshot lost =
         new TestCluster()
             .writes("alpha", 1000)
@@ -224,7 +223,7 @@ class ExplainTest {
   }
 
   @Test
-  void whoeverIsPromotedMayHaveTooFewStandbysLeft() {
+  void reportsTooFewSynchronousStandbysAfterPromotion() {
     Snapshot lost = cluster.snapshot().ifRegionLost("region-alpha");
     assertThat(Quorum.whyWritesWait(lost, lost.decide())).isEmpty();
 
@@ -256,12 +255,12 @@ class ExplainTest {
   }
 
   @Test
-  void aRegionWithoutNodesChangesNothing() {
+  void losingEmptyRegionChangesNothing() {
     assertThat(cluster.snapshot().ifRegionLost("elsewhere").decide().rule()).isEqualTo("healthy");
   }
 
   @Test
-  void aPrimaryThatIsInTroubleAlreadyStaysSoWithoutItsStandbysRegion() {
+  void deadPrimaryIsNotReplacedAfterLosingStandbyRegion() {
     TestCluster dead = TestCluster.dead();
 
     assertThat(dead.snapshot().ifRegionLost("region-beta").decide().outcome())

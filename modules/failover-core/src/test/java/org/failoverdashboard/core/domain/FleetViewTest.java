@@ -16,20 +16,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What tells a lost region from observers gone blind. */
+/** Tests how a region outage is distinguished from an isolated instance. */
 class FleetViewTest {
-  /** When that falls silent which a {@link TestFleet} loses. */
+  /** The time at which the lost nodes of a {@link TestFleet} stop responding. */
   private static final long LOST = TestCluster.NOW - Duration.ofSeconds(2).toNanos();
 
   private static final String AP_IS_DARK =
-      "in eu, and ap does not answer either, as if this observer had gone blind";
+      "in eu, and ap is not responding either, so this instance may have a network problem";
   private static final String EXPLAINED = "";
 
   static Stream<Arguments> cases() {
     return Stream.of(
         Arguments.of("a region is lost", world().lost("eu"), EXPLAINED),
         Arguments.of(
-            "most of the fleet stood there",
+            "the lost region has most of the fleet",
             new TestFleet().clusters(9, "eu", "us").clusters(1, "us", "eu").lost("eu"),
             EXPLAINED),
         Arguments.of("a part of a region is lost", world().failing(0, 1, 2), EXPLAINED),
@@ -42,41 +42,41 @@ class FleetViewTest {
             world().domain("provider", "eu", "us", "ap").lost("eu"),
             EXPLAINED),
         Arguments.of(
-            "standbys that have not noticed yet testify nothing",
+            "standbys that have not noticed yet are ignored",
             world().lost("eu").streaming(0),
             EXPLAINED),
         Arguments.of(
-            "a region that was given up long ago testifies nothing",
+            "a region that failed long ago is ignored",
             world().clusters(1, "ap", "old").longGone("old").lost("eu"),
             EXPLAINED),
         Arguments.of(
-            "of many that fail, one does so by itself",
+            "one of eleven failures is unrelated",
             new TestFleet().clusters(10, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(10),
             EXPLAINED),
         Arguments.of(
-            "of ten that fail, one does so by itself",
+            "one of ten failures is unrelated",
             new TestFleet().clusters(9, "eu", "us").clusters(5, "us", "ap").lost("eu").failing(9),
             EXPLAINED),
         Arguments.of(
             "of many places only the first are named",
             TestFleet.scattered(5).failing(0, 1, 2, 3, 4),
-            "all over the world (region-0, region-1, region-2 and 2 more)"),
+            "across several regions (region-0, region-1, region-2 and 2 more)"),
         Arguments.of(
-            "the only other place was not to be asked since",
+            "the only other region is not yet due for a probe",
             new TestFleet().clusters(3, "eu", "us").askedEvery(1_800).lost("eu").unasked("us"),
             EXPLAINED),
         Arguments.of(
-            "a standby that hears its primary in the same place testifies nothing",
+            "a streaming standby in the same region is ignored",
             new TestFleet().clusters(3, "eu", "eu").clusters(1, "us").failing(0, 1, 2).heard(0),
             EXPLAINED),
         Arguments.of(
-            "what was heard within the silence limit testifies nothing",
+            "messages within the silence limit are ignored",
             world().silenceLimit(3_000).lost("eu").heard(1),
             EXPLAINED),
         Arguments.of(
             "of few that fail, one fails elsewhere",
             world().lost("eu").failing(3),
-            "all over the world (eu, us)"),
+            "across several regions (eu, us)"),
         Arguments.of(
             "of few that fail, one is in maintenance elsewhere",
             world().lost("eu").failing(3).maintenance(3),
@@ -88,46 +88,48 @@ class FleetViewTest {
         Arguments.of(
             "two regions are lost at once",
             world().lost("eu", "us"),
-            "all over the world (eu, us)"),
+            "across several regions (eu, us)"),
         Arguments.of(
-            "the observer's own region is all that answers",
+            "only the instance's own region responds",
             new TestFleet().clusters(4, "eu", "us", "ap").clusters(2, "us").lost("eu", "ap"),
-            "in eu, and ap does not answer either, as if this observer had gone blind"),
+            "in eu, and ap is not responding either, so this instance may have a"
+                + " network problem"),
         Arguments.of(
-            "nobody elsewhere has been heard since",
+            "another region has not responded since",
             world().lost("eu").unasked("ap"),
-            "in eu, and ap does not answer either, as if this observer had gone blind"),
+            "in eu, and ap is not responding either, so this instance may have a"
+                + " network problem"),
         Arguments.of(
-            "nobody elsewhere was to be asked since",
+            "another region is not yet due for a probe",
             world().askedEvery(1_800).lost("eu").unasked("ap"),
             EXPLAINED),
         Arguments.of(
-            "nobody elsewhere has answered who was to be asked since",
+            "another region's probes are overdue",
             world().askedEvery(1_700).lost("eu").unasked("ap"),
-            "in eu, and ap does not answer either, as if this observer had gone blind"),
+            "in eu, and ap is not responding either, so this instance may have a"
+                + " network problem"),
         Arguments.of(
-            "the primaries are heard elsewhere",
+            "standbys elsewhere still reach a primary",
             world().lost("eu").heard(1),
-            "in eu, yet standbys elsewhere hear the primary of cluster-1, as if this observer had"
-                + " gone blind"),
+            "in eu, but standbys elsewhere still reach the primary of cluster-1, so"
+                + " this instance may have a network problem"),
         Arguments.of(
             "there is one region only",
             new TestFleet().clusters(4, "eu", "eu").failing(0, 1, 2),
-            "in eu, and no server elsewhere could testify"));
+            "in eu, and there is no node elsewhere to confirm a region outage"));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void aLostRegionExplainsWhatFailsOrItIsSaidWhyNot(String name, TestFleet fleet, String said) {
+  void recognizesRegionOutageOrExplainsWhyNot(String name, TestFleet fleet, String said) {
     FleetView view = fleet.view();
 
     assertThat(view.unexplained(view.losses(TestCluster.NOW).values(), TestCluster.NOW).orElse(""))
         .isEqualTo(said);
   }
 
-  /** What is supposed is judged as what happens would be. */
   @Test
-  void aRegionThatIsSupposedToBeLostExplainsWhatWouldFail() {
+  void hypotheticalRegionOutageExplainsItsFailures() {
     FleetView supposed =
         world().view().without(node -> node.region().equals("eu"), TestCluster.NOW);
 
@@ -137,7 +139,7 @@ class FleetViewTest {
   }
 
   @Test
-  void whatHasJustFallenSilentCountsAgainstARegionThatIsSupposedToBeLost() {
+  void recentFailureElsewhereLeavesHypotheticalOutageUnexplained() {
     FleetView supposed =
         new TestFleet()
             .clusters(3, "eu", "us", "ap")
@@ -150,7 +152,7 @@ class FleetViewTest {
   }
 
   @Test
-  void whoeverAnsweredSinceThePlaceLostItsFirstPrimaryTestifies() {
+  void responsesCountFromFirstPrimaryFailureInRegion() {
     FleetView view = world().lost("eu").unasked("ap").view();
     Loss first = new Loss("eu", LOST - 1);
     Loss next = new Loss("eu", LOST);
@@ -161,7 +163,7 @@ class FleetViewTest {
   }
 
   @Test
-  void whatFailedElsewhereByItselfDoesNotTellWhenThePlaceWasLost() {
+  void unrelatedFailureDoesNotSetOutageStart() {
     List<Loss> together = new ArrayList<>(Collections.nCopies(9, new Loss("eu", LOST)));
     together.add(new Loss("us", LOST - 1));
 
@@ -170,7 +172,7 @@ class FleetViewTest {
   }
 
   @Test
-  void nobodyOwesAnAnswerInTheFirstHalfSecondOfALoss() {
+  void noProbeIsOverdueInFirstHalfSecond() {
     FleetView view = world().lost("eu").unasked("ap").view();
     long since = TestCluster.NOW - Duration.ofMillis(500).toNanos();
 
@@ -179,7 +181,7 @@ class FleetViewTest {
   }
 
   @Test
-  void anAnswerIsOwedAQuarterOfASecondAfterTheNextQuestion() {
+  void responseIsOverdueQuarterSecondAfterProbeIsDue() {
     FleetView view = world().askedEvery(1_750).lost("eu").unasked("ap").view();
     long due = LOST - 1 + Duration.ofSeconds(2).toNanos();
 
@@ -188,7 +190,7 @@ class FleetViewTest {
   }
 
   @Test
-  void whatFellSilentUpToTenSecondsBeforeFellWithThePlace() {
+  void failuresUpToTenSecondsEarlierBelongToOutage() {
     FleetView view = new TestFleet().clusters(3, "eu", "us", "ap").lost("eu", "ap").view();
     long since = LOST + Duration.ofSeconds(10).toNanos();
 
@@ -200,7 +202,7 @@ class FleetViewTest {
     return view.unexplained(List.of(new Loss("eu", sinceNanos)), nowNanos);
   }
 
-  /** Three clusters whose primaries stand in eu, one each in us and ap. */
+  /** Three clusters with primaries in eu, and one each in us and ap. */
   private static TestFleet world() {
     return new TestFleet().clusters(3, "eu", "us").clusters(1, "us", "ap").clusters(1, "ap", "eu");
   }

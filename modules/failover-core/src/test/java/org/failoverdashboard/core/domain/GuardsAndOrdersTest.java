@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What forbids a failover, and what an order lifts of that. */
+/** Tests the failover guards and their manual overrides. */
 final class GuardsAndOrdersTest {
   static Stream<Arguments> guards() {
     return Stream.of(
@@ -45,7 +45,7 @@ final class GuardsAndOrdersTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("guards")
-  void eachGuardAloneForbidsAFailoverAndNamesItsOverride(String guard, TestCluster cluster) {
+  void eachGuardBlocksFailoverAndNamesItsOverride(String guard, TestCluster cluster) {
     Decision decision = cluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo("vetoed");
@@ -63,7 +63,7 @@ final class GuardsAndOrdersTest {
 
   @ParameterizedTest
   @MethodSource("justAllowed")
-  void aGuardLetsGoAtItsLimit(TestCluster cluster) {
+  void guardPassesExactlyAtItsLimit(TestCluster cluster) {
     assertThat(cluster.snapshot().decide().outcome()).isEqualTo(Outcome.FAIL_OVER);
   }
 
@@ -77,7 +77,7 @@ final class GuardsAndOrdersTest {
         "TWO_PRIMARIES",
         "UNKNOWN"
       })
-  void anObserverWithoutProofOfItsOwnDoesNotCountAsAgreeing(Kind kind) {
+  void inconclusiveVoteDoesNotConfirmFailure(Kind kind) {
     TestCluster cluster = TestCluster.dead().observersRequired(2).votes(new Vote("there", kind));
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("vetoed");
@@ -87,17 +87,18 @@ final class GuardsAndOrdersTest {
   @EnumSource(
       value = Kind.class,
       names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED", "WRITES_STALLED", "PRIMARY_REJECTING"})
-  void whoeverThePrimaryAnswersIsNamedAndWhoseTroubleItIsToo(Kind kind) {
+  void reasonNamesInstancesThatCanAndCannotReachPrimary(Kind kind) {
     TestCluster cluster = TestCluster.dead().votes(new Vote("there", kind));
 
     Decision decision = cluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo("seen-by-others");
-    assertThat(decision.reason()).contains("it answers there", "between it and here");
+    assertThat(decision.reason())
+        .contains("still responds to instance there", "its connection to instance here");
   }
 
   @Test
-  void anotherObserversGoodWordIsNotWantedWhereThePrimaryAnswersHere() {
+  void otherVotesAreIgnoredWhilePrimaryIsHealthy() {
     TestCluster cluster = TestCluster.healthy().votes(new Vote("there", Kind.HEALTHY));
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("healthy");
@@ -120,19 +121,19 @@ final class GuardsAndOrdersTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("liftable")
-  void anOrderLiftsWhatItNamesAndNothingElse(String lifted, TestCluster cluster) {
+  void requestOverridesOnlyNamedGuards(String lifted, TestCluster cluster) {
     assertThat(cluster.ordered().snapshot().decide().outcome())
-        .as("an order that lifts nothing")
+        .as("a request without overrides")
         .isNotEqualTo(Outcome.FAIL_OVER);
 
     Decision decision = cluster.ordered(lifted).snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo("ordered");
-    assertThat(decision.reason()).contains("ordered by ops: because I say so");
+    assertThat(decision.reason()).contains("requested by ops: because I say so");
   }
 
   @Test
-  void whatAnOrderLiftedIsTold() {
+  void decisionListsOverriddenVetoes() {
     TestCluster cluster =
         TestCluster.dead().circumstances(c -> last(c, Duration.ZERO)).ordered("cool-down");
 
@@ -143,14 +144,14 @@ final class GuardsAndOrdersTest {
   }
 
   @Test
-  void thatItIsOrderedLiftsThatTheProgramMayNotActByItself() {
+  void manualRequestWorksWhenAutomaticFailoverIsOff() {
     TestCluster cluster = TestCluster.dead().automaticFailover(false);
 
     assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
   }
 
   @Test
-  void stalledWritesNeedAsManyObserversAsADeath() {
+  void stalledWritesRequireSameVotesAsDeadPrimary() {
     TestCluster cluster =
         TestCluster.healthy()
             .diagnosed(Kind.WRITES_STALLED)
@@ -164,7 +165,7 @@ final class GuardsAndOrdersTest {
   }
 
   @Test
-  void thatWritesAreStalledElsewhereIsNoProofOfDeath() {
+  void stalledWritesVoteDoesNotConfirmDeadPrimary() {
     TestCluster cluster =
         TestCluster.dead()
             .observersRequired(2)
@@ -174,15 +175,15 @@ final class GuardsAndOrdersTest {
     assertThat(rule(cluster)).isEqualTo("vetoed");
   }
 
-  /** It is carried out as ever; who asks beforehand learns that it may not help. */
+  /** The request is executed either way; a dry run warns that it may not help. */
   @Test
-  void anOrderToLeaveAFullDiskIsToldItsRiskUntilItNamesIt() {
+  void fullDiskFailoverReportsRiskUntilOverridden() {
     Decision decision = TestCluster.healthy().lacksRoom().ordered().snapshot().decide();
     assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);
     assertThat(decision.obstacles())
         .singleElement()
         .returns("no-room", Obstacle::lift)
-        .satisfies(obstacle -> assertThat(obstacle.reason()).contains("make room on its disk"));
+        .satisfies(obstacle -> assertThat(obstacle.reason()).contains("free disk space"));
 
     Decision named = TestCluster.healthy().lacksRoom().ordered("no-room").snapshot().decide();
     assertThat(named.rule()).isEqualTo("ordered");
@@ -190,7 +191,7 @@ final class GuardsAndOrdersTest {
   }
 
   @Test
-  void anOrderGivesUpAPrimaryWhoseWritesDoNotComeThrough() {
+  void manualRequestFailsOverPrimaryWithStalledWrites() {
     TestCluster cluster = TestCluster.healthy().diagnosed(Kind.WRITES_STALLED);
 
     assertThat(cluster.ordered().snapshot().decide().rule()).isEqualTo("ordered");
@@ -213,7 +214,7 @@ final class GuardsAndOrdersTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("neverLifted")
-  void someThingsNoOrderLifts(String rule, TestCluster cluster) {
+  void hardBlocksIgnoreAllOverrides(String rule, TestCluster cluster) {
     TestCluster ordered = cluster.ordered(Order.LIFTABLE.toArray(String[]::new));
 
     Decision decision = ordered.snapshot().decide();
@@ -223,21 +224,21 @@ final class GuardsAndOrdersTest {
   }
 
   @Test
-  void anOrderCannotNameWhatMayNotBeLifted() {
+  void requestRejectsUnsupportedOverride() {
     assertThatThrownBy(() -> TestCluster.dead().ordered("competing-primaries"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("competing-primaries");
   }
 
   @Test
-  void theOrderedNodeIsPromotedAlthoughAnotherIsBetter() {
+  void requestedTargetWinsOverHigherPriority() {
     TestCluster cluster = TestCluster.dead().priority("beta", 9).orderedFor("gamma");
 
     Decision decision = cluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
-    assertThat(decision.reason()).contains("gamma is next");
+    assertThat(decision.reason()).contains("gamma is the promotion candidate");
   }
 
   private static Circumstances led(Circumstances c, boolean leading, boolean up) {
@@ -253,7 +254,7 @@ final class GuardsAndOrdersTest {
   }
 
   private static Circumstances stormy(Circumstances c) {
-    Storm storm = new Storm(3, 9, Duration.ofSeconds(1), "all over the world");
+    Storm storm = new Storm(3, 9, Duration.ofSeconds(1), "across several regions");
     return new Circumstances(true, true, false, c.sinceStart(), null, storm, c.order());
   }
 }

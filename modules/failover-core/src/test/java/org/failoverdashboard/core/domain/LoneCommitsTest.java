@@ -14,14 +14,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class LoneCommitsTest {
   @Test
-  void aPrimaryWhoseCommitsWaitMayGoOnAlone() {
+  void allowsCommitsWithoutStandbyWhenCommitsAreStalled() {
     TestCluster cluster = stalled();
 
     Decision decision = LoneCommits.decide(cluster.snapshot());
 
     assertThat(decision.outcome()).isEqualTo(Outcome.RELEASE);
     assertThat(decision.subject()).isEqualTo(cluster.node("alpha").id());
-    assertThat(decision.reason()).contains("is lost if it dies before a standby streams again");
+    assertThat(decision.reason())
+        .contains("are lost if it fails before a standby is streaming again");
   }
 
   static Stream<Arguments> refused() {
@@ -36,7 +37,7 @@ class LoneCommitsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("refused")
-  void elseItIsLeftAsItIs(String rule, TestCluster cluster) {
+  void refusesWhenNotStalledOrVetoed(String rule, TestCluster cluster) {
     Decision decision = LoneCommits.decide(cluster.snapshot());
 
     assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);

@@ -48,7 +48,8 @@ class LossesTest {
           ANY 1 (beta, gamma, elsewhere) | beta gamma | at risk
           ''                             | beta gamma | at risk
           """)
-  void nothingIsLostOnlyWhereEveryQuorumWasRead(String setting, String read, String expected) {
+  void lossIsRuledOutOnlyWhenKnownPositionsOverlapEveryQuorum(
+      String setting, String read, String expected) {
     cluster.synchronous(setting);
     List<Reading> readings =
         List.of(read.split(" ")).stream().map(name -> cluster.reading(name, 1000)).toList();
@@ -59,28 +60,28 @@ class LossesTest {
   }
 
   @Test
-  void ofAnAsynchronousClusterNobodyKnowsWhatWasAcknowledged() {
+  void asynchronousReplicationIsAtRisk() {
     cluster.synchronous("");
 
     assertThat(Losses.of(cluster.electorate(), readings(), best(readings())).sentence())
-        .endsWith("commits wait for no standby");
+        .endsWith("replication is asynchronous");
   }
 
-  /** Those that are named lately may still lack what was confirmed while nobody was. */
+  /** The standbys may still lack commits from before the change. */
   @Test
-  void whatWasConfirmedBeforeCommitsWaitedIsNotProvedToBeKept() {
+  void recentlyEnabledSynchronousReplicationIsAtRisk() {
     cluster.synchronous("").writes("alpha", 900).synchronous("ANY 1 (beta, gamma)");
     cluster.writes("alpha", 1000).streams("beta", 500).streams("gamma", 500).refuses("alpha");
 
     Facts facts = Facts.of(cluster.snapshot());
 
     assertThat(facts.loss()).isInstanceOf(Loss.AtRisk.class);
-    assertThat(Objects.requireNonNull(facts.loss()).sentence()).contains("only lately");
+    assertThat(Objects.requireNonNull(facts.loss()).sentence()).contains("only recently");
   }
 
   /** A standby's settings say nothing of what its primary waited for. */
   @Test
-  void ofAPublishedNodeThatWasOnlySeenAsAStandbyNothingIsKnown() {
+  void settingsAreUnknownWhenPrimaryWasOnlySeenAsStandby() {
     Electorate electorate =
         Facts.electorate(TestCluster.healthy().published("beta").snapshot()).orElseThrow();
 
@@ -88,7 +89,7 @@ class LossesTest {
   }
 
   @Test
-  void aStandbyOnAnEarlierTimelineIsNoWitnessOfWhatWasAcknowledged() {
+  void standbyOnEarlierTimelineDoesNotCountTowardQuorum() {
     List<Reading> readings =
         List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 900, 0));
 
@@ -96,9 +97,9 @@ class LossesTest {
         .isInstanceOf(Loss.AtRisk.class);
   }
 
-  /** Whoever chooses a history gives up the other one, whatever its length. */
+  /** Choosing a timeline discards the other, whatever its length. */
   @Test
-  void anOrderThatChoosesAmongHistoriesMayLoseWhatOnlyTheOtherHolds() {
+  void choosingAmongDivergedTimelinesIsAtRisk() {
     cluster.synchronous("ANY 2 (beta, gamma)").orderedFor("gamma", "competing-histories");
     List<Reading> readings =
         List.of(cluster.reading("beta", 1000), cluster.reading("gamma", 1200, 2));
@@ -107,7 +108,7 @@ class LossesTest {
   }
 
   @Test
-  void whatABarredStandbyHasMoreIsAtRisk() {
+  void extraWalOnIneligibleStandbyIsAtRisk() {
     cluster.neverPromote("gamma");
     List<Reading> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 1100));
 
@@ -118,16 +119,16 @@ class LossesTest {
   }
 
   @Test
-  void theBytesAtRiskAreCountedFromWhereThePrimaryWasLastSeen() {
+  void bytesAtRiskUsePrimarysLastPosition() {
     cluster.synchronous("");
     List<Reading> readings = List.of(cluster.reading("beta", 750));
 
     assertThat(Losses.of(cluster.electorate(), readings, best(readings)).bytes()).isEqualTo(250);
   }
 
-  /** The primary was seen last before it wrote what one that is never promoted has. */
+  /** The ineligible standby has WAL from after the primary's last probe. */
   @Test
-  void theBytesAtRiskAreCountedFromWhatAnyStandbyHolds() {
+  void bytesAtRiskUseMostAdvancedStandby() {
     cluster.synchronous("").neverPromote("gamma");
     List<Reading> readings = List.of(cluster.reading("beta", 700), cluster.reading("gamma", 5000));
 
@@ -143,7 +144,7 @@ class LossesTest {
     "off, at risk",
     "unread, at risk"
   })
-  void commitsThatDoNotWaitForAStandbysDiskAreAtRisk(String level, String expected) {
+  void commitsWithoutRemoteFlushAreAtRisk(String level, String expected) {
     cluster.synchronousCommit(level);
 
     Loss loss = lossOfBoth();
@@ -151,23 +152,25 @@ class LossesTest {
     assertThat(loss.isAtRisk() ? "at risk" : "none").isEqualTo(expected);
     assertThat(loss.sentence())
         .contains(
-            expected.equals("none") ? "nothing" : level.equals("unread") ? "may not read" : level);
+            expected.equals("none")
+                ? "no acknowledged commit is lost"
+                : level.equals("unread") ? "cannot read" : level);
   }
 
   @Test
-  void aSecondReceiverUnderAMembersNameMayBeTheOneThatHoldsACommit() {
+  void duplicateReceiverNameEnlargesQuorum() {
     assertThat(lossOfBoth().isAtRisk()).isFalse();
 
     cluster.receivers("beta", "BETA", "gamma");
 
     assertThat(lossOfBoth()).isInstanceOf(Loss.AtRisk.class);
-    assertThat(lossOfBoth().sentence()).contains("of 3 synchronous standbys 2 were read");
+    assertThat(lossOfBoth().sentence()).contains("synchronous standbys: 3, positions known: 2");
   }
 
   /** It confirmed more than it shows. */
   @ParameterizedTest
   @EnumSource(names = "WHOLE", mode = EnumSource.Mode.EXCLUDE)
-  void whoWasNotReadAsAWholeIsNoWitnessOfWhatWasAcknowledged(Reading.Extent extent) {
+  void incompletePositionDoesNotCountTowardQuorum(Reading.Extent extent) {
     Reading beta = new Reading(cluster.node("beta"), new Lsn(900), 1, false, extent, null);
     List<Reading> readings = List.of(beta, cluster.reading("gamma", 1000));
 
@@ -175,15 +178,14 @@ class LossesTest {
 
     assertThat(loss.sentence())
         .contains(
-            "of 2 synchronous standbys 1 were read and commits wait for 1; beta ", "0/00000384");
+            "synchronous standbys: 2, positions known: 1, confirmations per commit: 1);" + " beta ",
+            "0/00000384");
   }
 
-  /**
-   * Its receiver ends only when its replay wants more; from another standby it confirms nothing.
-   */
+  /** A receiver stops only when replay requests more WAL. A cascading one confirms nothing. */
   @ParameterizedTest
   @CsvSource({"gamma, false", "alpha, true"})
-  void whoStillReceivesMayConfirmMoreToTheOldPrimaryOnly(String sender, boolean atRisk) {
+  void runningReceiverIsRiskOnlyWhenConnectedToFormerPrimary(String sender, boolean atRisk) {
     List<Reading> readings =
         List.of(receiving("beta", 900, sender), cluster.reading("gamma", 1000));
 
@@ -194,9 +196,9 @@ class LossesTest {
     assertThat(loss.sentence().contains("beta still receives WAL from ")).isEqualTo(atRisk);
   }
 
-  /** What it received since was acknowledged to nobody, or the other one has it too. */
+  /** Its extra WAL was never acknowledged, or the other standby would have it too. */
   @Test
-  void whoStillReceivesMayHoldMoreWhereAllHaveToConfirm() {
+  void runningReceiverIsNoRiskWhenAllStandbysMustConfirm() {
     cluster.synchronous("ANY 2 (beta, gamma)");
     List<Reading> readings =
         List.of(receiving("beta", 2000, "alpha"), cluster.reading("gamma", 1000));
@@ -205,30 +207,34 @@ class LossesTest {
   }
 
   @Test
-  void standbysCountUnderTheNamesOfTheirReceivers() {
+  void standbysAreMatchedByApplicationName() {
     cluster.synchronous("ANY 1 (db_alpha, db_beta, db_gamma)");
     assertThat(lossOfBoth().sentence())
-        .contains("0 were read", "no standby reports as db_alpha or db_beta or db_gamma");
+        .contains(
+            "positions known: 0",
+            "no standby has the application_name db_alpha or db_beta or db_gamma");
 
     cluster.reports("alpha", "db_alpha").reports("beta", "DB_beta").reports("gamma", "db_gamma");
     assertThat(lossOfBoth().isAtRisk()).isFalse();
   }
 
-  /** Alpha was never a standby, and tells nobody that it would be pg_alpha. */
+  /** Alpha was never a standby, so it does not report the name pg_alpha. */
   @Test
-  void thePrimarysOwnNameIsKnownByTheRuleOfTheOthers() {
+  void primaryNameIsInferredFromStandbyNamingPattern() {
     cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)");
     cluster.reports("beta", "pg_beta").reports("gamma", "pg_gamma");
     assertThat(lossOfBoth().isAtRisk()).isFalse();
 
     cluster.synchronous("ANY 1 (archive, pg_beta, pg_gamma)");
-    assertThat(lossOfBoth().isAtRisk()).as("somebody else may have confirmed alone").isTrue();
+    assertThat(lossOfBoth().isAtRisk())
+        .as("an unknown receiver may have confirmed commits")
+        .isTrue();
     cluster.synchronous("ANY 1 (pg_alpha, pg_beta, pg_gamma)").reports("gamma", "gamma_pg");
     assertThat(lossOfBoth().isAtRisk()).as("they follow no rule").isTrue();
   }
 
   @Test
-  void twoNodesUnderOneNameCountAsTwo() {
+  void twoNodesWithSameNameCountAsTwo() {
     cluster.synchronous("walreceiver").reports("beta", "walreceiver");
     assertThat(lossOfBoth().isAtRisk()).isFalse();
 
@@ -243,24 +249,25 @@ class LossesTest {
 
   /** A copy of the primary that was given no name of its own reports under the primary's. */
   @Test
-  void aReceiverUnderThePrimarysNameCounts() {
+  void receiverWithPrimarysNameEnlargesQuorum() {
     cluster.receivers("alpha", "beta", "gamma");
 
-    assertThat(lossOfBoth().sentence()).contains("of 3 synchronous standbys 2 were read");
+    assertThat(lossOfBoth().sentence()).contains("synchronous standbys: 3, positions known: 2");
   }
 
   @Test
-  void aReceiverThatCountsForNothingIsNoRisk() {
+  void unlistedReceiverIsNoRisk() {
     cluster.receivers("beta", "gamma", "backup", "backup");
 
     assertThat(lossOfBoth().isAtRisk()).isFalse();
   }
 
   @Test
-  void ofAPrimaryNeverSeenNobodyKnowsWhatItWaitedFor() {
+  void lossIsUnknownWhenPrimaryWasNeverSeen() {
     Loss loss = Losses.of(neverSeen(), readings(), best(readings()));
 
-    assertThat(loss.sentence()).contains("an unknown amount is at risk", "was never seen");
+    assertThat(loss.sentence())
+        .contains("an unknown amount of data is at risk", "was never reached");
   }
 
   private Electorate neverSeen() {
@@ -278,8 +285,8 @@ class LossesTest {
   }
 
   @Test
-  void anAllowanceOfBytesIsNotEnoughWhileThePrimaryMayLive() {
-    Loss risk = new Loss.AtRisk(10, "commits wait for no standby");
+  void byteLimitIsInsufficientWhilePrimaryMayBeRunning() {
+    Loss risk = new Loss.AtRisk(10, "replication is asynchronous");
     cluster.maxLossBytes(100);
     assertThat(refused(risk)).isEmpty();
 
@@ -290,14 +297,15 @@ class LossesTest {
     assertThat(refused(new Loss.AtRisk(101, "too much"))).contains("loss-not-allowed");
   }
 
-  /** They would be acknowledged beside the new primary, which the quorum keeps others from. */
+  /** Exempt clients could keep committing alongside the new primary. */
   @ParameterizedTest
   @CsvSource({
     "ROLE app, silent-without-quorum",
     "ROLE batch (remote_write),",
     "SUBSCRIPTION feed,"
   })
-  void clientsWhoWaitForNoStandbyAreStoppedByNoQuorum(String exempt, @Nullable String rule) {
+  void asynchronousRolesBlockFailoverWhilePrimaryMayBeRunning(
+      String exempt, @Nullable String rule) {
     Loss loss = new Loss.Unwaited(0, List.of(exempt));
     assertThat(refused(loss)).isEmpty();
 
@@ -308,16 +316,16 @@ class LossesTest {
   }
 
   @Test
-  void thePolicyMayTakeThatUponItself() {
+  void policyCanAcceptSplitBrainRisk() {
     cluster.maxLossBytes(100).mayLive().onSilenceWithoutQuorum(Response.FAIL_OVER);
 
-    assertThat(refused(new Loss.AtRisk(10, "commits wait for no standby"))).isEmpty();
+    assertThat(refused(new Loss.AtRisk(10, "replication is asynchronous"))).isEmpty();
     assertThat(refused(new Loss.Unwaited(0, List.of("ROLE app")))).isEmpty();
   }
 
   @Test
-  void anOrderTakesEachOfBothUponItself() {
-    Loss risk = new Loss.AtRisk(10, "commits wait for no standby");
+  void dataLossAndSplitBrainNeedSeparateOverrides() {
+    Loss risk = new Loss.AtRisk(10, "replication is asynchronous");
     cluster.mayLive();
 
     assertThat(refused(risk)).contains("loss-not-allowed");
@@ -340,17 +348,17 @@ class LossesTest {
 
   @ParameterizedTest
   @CsvSource({"0, false", "249, false", "250, true", "251, true"})
-  void aLossIsTakenUpToThePolicysLimit(long limit, boolean allowed) {
+  void lossIsAllowedUpToPolicyLimit(long limit, boolean allowed) {
     cluster.maxLossBytes(limit);
 
-    Loss loss = new Loss.AtRisk(250, "commits wait for no standby");
+    Loss loss = new Loss.AtRisk(250, "replication is asynchronous");
 
     assertThat(Losses.allowed(loss, cluster.cluster().policy())).isEqualTo(allowed);
   }
 
   @Test
-  void aLossOfZeroKnownBytesIsStillNoneThatAStrictPolicyTakes() {
-    Loss unknown = new Loss.AtRisk(0, "commits wait for no standby");
+  void zeroLossPolicyRefusesUnknownLoss() {
+    Loss unknown = new Loss.AtRisk(0, "replication is asynchronous");
 
     assertThat(Losses.allowed(unknown, cluster.maxLossBytes(0).cluster().policy())).isFalse();
     assertThat(Losses.allowed(new Loss.None(), cluster.cluster().policy())).isTrue();

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ObstaclesTest {
   @Test
-  void whateverAnOrderMayLiftHasItsRiskInWords() {
+  void everyOverrideDescribesItsRisk() {
     assertThat(Obstacles.RISKS).containsOnlyKeys(Order.LIFTABLE);
     assertThat(Obstacles.RISKS.values()).allSatisfy(risk -> assertThat(risk).endsWith("."));
   }
@@ -42,10 +42,10 @@ class ObstaclesTest {
             "no-primary", "not-proved", TestCluster.healthy().receivesNothing("alpha", 1000)));
   }
 
-  /** Also where a rule itself forbids it, and no guard does. */
+  /** Covers refusals by rules, not only by guards. */
   @ParameterizedTest(name = "{0}")
   @MethodSource("lifted")
-  void whatMayBeLiftedNamesByWhatAndAtWhichRisk(String rule, String lift, TestCluster cluster) {
+  void overridableObstacleNamesOverrideAndRisk(String rule, String lift, TestCluster cluster) {
     Obstacle first = failover(cluster).getFirst();
 
     assertThat(first.id()).isEqualTo(rule);
@@ -77,7 +77,7 @@ class ObstaclesTest {
 
   @ParameterizedTest(name = "{0}: {1}")
   @MethodSource("acts")
-  void whatNoOrderLiftsNamesTheActThatHelps(String id, Act act, List<Obstacle> found) {
+  void obstacleWithoutOverrideSuggestsAction(String id, Act act, List<Obstacle> found) {
     assertThat(found)
         .singleElement()
         .satisfies(obstacle -> {
@@ -87,9 +87,9 @@ class ObstaclesTest {
         });
   }
 
-  /** Else each would send the operator to the other. */
+  /** Otherwise each refusal would recommend the other operation. */
   @Test
-  void whereCommitsWaitNeitherOrderNamesTheOther() {
+  void stalledCommitsSuggestNeitherFailoverNorSwitchover() {
     TestCluster stalled = TestCluster.healthy().diagnosed(Kind.COMMITS_STALLED);
 
     assertThat(Stream.of(failover(stalled), switchover(stalled)))
@@ -102,7 +102,7 @@ class ObstaclesTest {
   }
 
   @Test
-  void nothingStandsInTheWayOfWhatIsDone() {
+  void allowedOperationHasNoObstacles() {
     assertThat(failover(TestCluster.dead())).isEmpty();
     assertThat(switchover(TestCluster.healthy())).isEmpty();
   }

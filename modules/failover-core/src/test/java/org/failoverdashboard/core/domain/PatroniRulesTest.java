@@ -61,13 +61,13 @@ class PatroniRulesTest {
         switchover(
             "beta", patroni(false, ALPHA, member("beta", "sync_standby", "streaming")), null),
         switchover(null, WELL, null),
-        switchover("gamma", WELL, "knows no member gamma; it knows: alpha, beta"),
+        switchover("gamma", WELL, "has no member gamma; its members are: alpha, beta"),
         switchover("beta", patroni(true, ALPHA, BETA), null),
-        switchover(null, patroni(true, ALPHA, BETA), "only to a node that is named"),
-        switchover("beta", PatroniCluster.silent("nobody answers"), "nobody answers"),
-        switchover("beta", patroni(false, BETA), "order a failover"),
-        switchover("alpha", WELL, "alpha leads already"),
-        switchover("gamma", AHEAD, "order it again once beta is published"),
+        switchover(null, patroni(true, ALPHA, BETA), "a switchover requires a target node"),
+        switchover("beta", PatroniCluster.silent("timed out"), "timed out"),
+        switchover("beta", patroni(false, BETA), "use a failover"),
+        switchover("alpha", WELL, "alpha is already the Patroni leader"),
+        switchover("gamma", AHEAD, "try again once beta is published"),
         new Case(Outcome.FAIL_OVER, "gamma", TestCluster.dead(), AHEAD, "once beta is published"),
         switchover(
             "beta",
@@ -85,7 +85,7 @@ class PatroniRulesTest {
             TestCluster.dead(),
             patroni(false, member("beta", "replica", "in archive recovery")),
             null),
-        switchover("beta", patroni(false, ALPHA, NEVER), "its tags in Patroni let nobody promote"),
+        switchover("beta", patroni(false, ALPHA, NEVER), "its Patroni tags exclude it"),
         switchover(
             "beta",
             patroni(false, member("alpha", "standby_leader", "running"), BETA),
@@ -95,14 +95,18 @@ class PatroniRulesTest {
             null,
             TestCluster.dead(),
             patroni(false, BETA),
-            "node that is named"),
+            "requires a target node for a manual failover"),
         new Case(
-            Outcome.FAIL_OVER, "beta", TestCluster.healthy(), WELL, "a switchover loses nothing"));
+            Outcome.FAIL_OVER,
+            "beta",
+            TestCluster.healthy(),
+            WELL,
+            "use a switchover, which loses no data"));
   }
 
   @ParameterizedTest
   @MethodSource("cases")
-  void patroniIsAskedUnlessItWouldRefuse(Case one) {
+  void forwardsRequestUnlessPatroniWouldRefuse(Case one) {
     var target = one.target() == null ? null : one.cluster().node(one.target()).id();
 
     Decision decision =
@@ -113,7 +117,7 @@ class PatroniRulesTest {
   }
 
   @Test
-  void whoeverIsNotNamedIsOneThatPatroniWouldPromote() {
+  void defaultTargetIsOnePatroniCanPromote() {
     TestCluster cluster = TestCluster.healthy().region("alpha", "eu");
     PatroniCluster all = patroni(false, ALPHA, NEVER, member("gamma", "replica", "streaming"));
 
@@ -124,9 +128,9 @@ class PatroniRulesTest {
         .isEqualTo(cluster.node("gamma").id());
   }
 
-  /** It knows of none, and would take the next best in there. */
+  /** Patroni does not know about closed regions and might choose a node in one. */
   @Test
-  void whereARegionIsClosedPatroniIsToldWhomToTake() {
+  void choosesExplicitTargetWhenRegionIsClosed() {
     TestCluster cluster = TestCluster.healthy().region("beta", "region-alpha");
     Snapshot closed = cluster.snapshot().closing(Set.of("region-alpha"));
     PatroniCluster all = patroni(false, ALPHA, BETA, member("gamma", "replica", "streaming"));
@@ -139,32 +143,33 @@ class PatroniRulesTest {
         .returns(Outcome.REFUSE, Decision::outcome)
         .extracting(Decision::reason)
         .asString()
-        .contains("beta stands in region-alpha, which is closed");
+        .contains("beta is in region region-alpha, which is closed");
   }
 
   @Test
-  void wherePatroniWouldTakeNobodyItsRefusalOfTheBestIsTold() {
+  void reportsBestCandidatesRefusalWhenPatroniAcceptsNone() {
     Snapshot closed = TestCluster.healthy().snapshot().closing(Set.of("region-gamma"));
 
     assertThat(PatroniRules.decide(closed, Outcome.SWITCH_OVER, null, patroni(false, ALPHA, NEVER)))
         .returns(Outcome.REFUSE, Decision::outcome)
-        .returns("beta is no choice: its tags in Patroni let nobody promote it", Decision::reason);
+        .returns("beta cannot be promoted: its Patroni tags exclude it", Decision::reason);
   }
 
   @Test
-  void whatPatroniIsAskedIsSaid() {
+  void reasonDescribesForwardedRequest() {
     TestCluster well = TestCluster.healthy();
     NodeId beta = well.node("beta").id();
     Snapshot dead = TestCluster.dead().snapshot();
 
     assertThat(PatroniRules.decide(well.snapshot(), Outcome.SWITCH_OVER, beta, WELL).reason())
-        .isEqualTo("Patroni is asked to switch over from alpha to beta, and decides itself");
+        .isEqualTo(
+            "Patroni is asked to switch over from alpha to beta and makes the final decision");
     assertThat(PatroniRules.decide(dead, Outcome.FAIL_OVER, beta, patroni(false, BETA)).reason())
-        .isEqualTo("Patroni is asked to fail over to beta, and decides itself");
+        .isEqualTo("Patroni is asked to fail over to beta and makes the final decision");
   }
 
   @Test
-  void theLeadingNodeIsTheOneWhoseMemberLeads() {
+  void mapsPatroniLeaderToInventoryNode() {
     TestCluster cluster = TestCluster.healthy();
     PatroniCluster undeclared = patroni(false, member("delta", "leader", "running"), BETA);
 
@@ -172,9 +177,9 @@ class PatroniRulesTest {
     assertThat(undeclared.leader(cluster.cluster())).isEmpty();
   }
 
-  /** Names need not be the same here and there. */
+  /** Names can differ between Patroni and the inventory. */
   @Test
-  void aMemberIsKnownByItsAddressFirst() {
+  void matchesMemberByAddressBeforeName() {
     TestCluster cluster = TestCluster.healthy();
     HostPort beta = cluster.node("beta").address();
     Member moved = new Member("pg-2", "replica", "streaming", beta, false);

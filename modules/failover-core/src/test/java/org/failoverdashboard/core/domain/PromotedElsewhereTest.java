@@ -15,13 +15,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whom somebody else has promoted is followed, where that one decides about the cluster. */
+/** Tests that an external promotion is adopted in an externally managed cluster. */
 class PromotedElsewhereTest {
   private final TestCluster cluster =
       TestCluster.dead().writes("beta", 2000, 2).diagnosed(Kind.PRIMARY_DEAD);
 
   @Test
-  void whoeverRoseWhenThePrimaryWasLostIsPublished() {
+  void adoptsNodePromotedAfterPrimaryFailed() {
     assertThat(follow(cluster, Outcome.REFUSE).orElseThrow())
         .returns("promoted-elsewhere", Decision::rule)
         .returns(Outcome.ADOPT, Decision::outcome)
@@ -30,7 +30,7 @@ class PromotedElsewhereTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatTheRulesHaveDecidedIsNotOverruled(Outcome decided) {
+  void doesNotOverrideConclusiveDecision(Outcome decided) {
     Set<Outcome> undecided = Set.of(Outcome.REFUSE, Outcome.ASK_WITNESSES, Outcome.WATCH);
 
     assertThat(follow(cluster, decided).isPresent()).isEqualTo(undecided.contains(decided));
@@ -38,14 +38,14 @@ class PromotedElsewhereTest {
 
   @ParameterizedTest
   @EnumSource
-  void aPrimaryThatMayLiveIsNotGivenUp(Kind kind) {
+  void doesNotAdoptWhilePrimaryMayBeRunning(Kind kind) {
     assertThat(follow(cluster.diagnosed(kind), Outcome.WATCH).isPresent())
         .isEqualTo(kind == Kind.PRIMARY_DEAD || kind == Kind.NO_PRIMARY);
   }
 
   @ParameterizedTest(name = "for {0} ms: {1}")
   @CsvSource({"499, false", "500, true", "2000, true"})
-  void aSuspectedPrimaryIsGivenUpAfterTheSilenceLimit(long milliseconds, boolean followed) {
+  void adoptsAfterPrimaryIsSuspectedForSilenceLimit(long milliseconds, boolean followed) {
     TestCluster suspected =
         TestCluster.healthy()
             .refusesFor("alpha", Duration.ofMillis(milliseconds))
@@ -56,7 +56,7 @@ class PromotedElsewhereTest {
   }
 
   @Test
-  void whoeverTookWritesBesideThePrimaryIsNotFollowed() {
+  void doesNotAdoptNodeThatWroteAlongsidePrimary() {
     TestCluster beside =
         TestCluster.healthy()
             .writes("beta", 2000, 2)

@@ -11,17 +11,17 @@ import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 
-/** What an operator is told stands in the way of a failover. */
+/** Tests the explanations of refused failovers. */
 class RefusedFailoverTest {
   @Test
-  void whoeverIsOutOfReachOfAClusterThatWasLeftCutIsNamed() {
+  void namesUnreachableNodeWhenStandbysWereLeftDetached() {
     TestCluster cluster = TestCluster.leftCut().refuses("gamma").diagnosed(Kind.PRIMARY_SUSPECTED);
 
     assertThat(cluster.snapshot().decide().reason()).contains("and gamma may have been promoted");
   }
 
   @Test
-  void aStandbyThatStillReplaysItsOwnWalIsNoCandidate() {
+  void standbyReplayingLocalWalIsIneligible() {
     Decision decision =
         TestCluster.dead().replaysItsOwn("beta", 1000, 1).snapshot().ifPrimaryDied().decide();
 
@@ -29,16 +29,19 @@ class RefusedFailoverTest {
   }
 
   @Test
-  void aStandbyThatWasReadIsNotBlamedForWhatIsAtRisk() {
+  void lossReasonOmitsStandbysWithKnownPositions() {
     Decision decision = TestCluster.dead().refuses("gamma").snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.loss())
         .isEqualTo(
-            new Loss.AtRisk(0, "of 2 synchronous standbys 1 were read and commits wait for 1"));
+            new Loss.AtRisk(
+                0,
+                "too few WAL positions are known (synchronous standbys: 2, positions known:"
+                    + " 1, confirmations per commit: 1)"));
   }
 
   @Test
-  void anObserverThatHasJustStartedSaysHowLongThePolicyWaits() {
+  void warmUpVetoStatesItsDuration() {
     Circumstances started =
         new Circumstances(true, true, false, Duration.ofSeconds(1), null, null, null);
 
@@ -46,11 +49,11 @@ class RefusedFailoverTest {
         .extracting(Veto::reason)
         .singleElement()
         .asString()
-        .startsWith("the program began to watch less than 5");
+        .startsWith("monitoring started less than 5");
   }
 
   @Test
-  void noFailoverIsPromisedForWhenTheControlDatabaseIsLost() {
+  void controlDatabaseLossVetoesFailover() {
     assertThat(TestCluster.dead().snapshot().ifControlDatabaseLost().decide().vetoes())
         .extracting(Veto::guard)
         .containsExactly("control-database-down");

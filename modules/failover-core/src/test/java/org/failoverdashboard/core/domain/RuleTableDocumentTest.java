@@ -10,14 +10,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code docs/rules.md} is the rule table as people read it. A change of behaviour is a difference
- * there; run with {@code -Ddocs.write=true} to take it over.
+ * Checks that {@code docs/rules.md} matches the rule table. Run with {@code -Ddocs.write=true} to
+ * regenerate the page.
  */
 class RuleTableDocumentTest {
   private static final Path DOCUMENT = Path.of("..", "..", "docs", "rules.md");
 
   @Test
-  void theDocumentSaysWhatTheTableDoes() throws IOException {
+  void documentMatchesRuleTable() throws IOException {
     if (Boolean.getBoolean("docs.write")) {
       Files.createDirectories(DOCUMENT.getParent());
       Files.writeString(DOCUMENT, document());
@@ -30,18 +30,18 @@ class RuleTableDocumentTest {
     return """
     # Rules
 
-    These rules decide what is done about a cluster. The first one whose condition holds counts.
-    `RuleTableDocumentTest` writes this page from the code.
+    These rules decide the action for a cluster. The first matching rule applies.
+    `RuleTableDocumentTest` generates this page from the code.
 
-    | rule | when | then | because |
+    | Rule | Condition | Action | Reason |
     |---|---|---|---|
     %s
 
     ## Guards
 
-    Each of these keeps a dead primary from being replaced (`vetoed`), until an operator lifts it.
+    Each guard blocks a failover (rule `vetoed`) until it is resolved or overridden.
 
-    | guard | lifted by |
+    | Guard | What to do |
     |---|---|
     %s
 
@@ -70,7 +70,7 @@ class RuleTableDocumentTest {
   }
 
   private static String diagram() {
-    StringBuilder lines = new StringBuilder("  observed([something was observed])");
+    StringBuilder lines = new StringBuilder("  observed([new observation])");
     String before = "observed -->";
     for (int i = 0; i < RuleTable.ROWS.size(); i++) {
       RuleTable.Rule rule = RuleTable.ROWS.get(i);

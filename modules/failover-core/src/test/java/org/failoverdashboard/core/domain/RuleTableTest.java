@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each row of the table, and which node is promoted or fenced. */
+/** Tests each failover rule, and which node it promotes or fences. */
 final class RuleTableTest {
   static Stream<Arguments> cases() {
     return Stream.of(
@@ -214,7 +214,7 @@ final class RuleTableTest {
     return TestCluster.healthy().synchronous(nobody).readOnly("alpha", 1000, 1);
   }
 
-  /** Somebody promoted beta after alpha's death, though it lacks what alpha wrote last. */
+  /** Beta was promoted manually after alpha failed, although it lacks alpha's last WAL. */
   private static TestCluster promotedTooEarly() {
     return new TestCluster()
         .writes("alpha", 1000)
@@ -228,7 +228,7 @@ final class RuleTableTest {
         .history("beta", 2, "1\t0/384\tno recovery target specified");
   }
 
-  /** Gamma was restored to an older state and takes writes; then alpha dies. */
+  /** Gamma was restored to an older state and accepts writes; then alpha fails. */
   private static TestCluster besideRestoredCopy() {
     return new TestCluster()
         .maxLossBytes(1 << 20)
@@ -242,7 +242,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void aRestoredCopyIsNotFollowedAndKeepsNobodyFromReplacingADeadPrimary() {
+  void restoredCopyIsNotAdoptedAndDoesNotBlockFailover() {
     Decision decision = besideRestoredCopy().snapshot().decide();
 
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
@@ -251,7 +251,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void whereTheHistoriesPartIsSaidAndWhatSettlesIt() {
+  void reasonGivesDivergencePointAndRemedy() {
     assertThat(promotedTooEarly().snapshot().decide().reason())
         .contains(
             "beta takes writes, and its history parts from alpha's on timeline 1 at 0/00000384,"
@@ -260,7 +260,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void whoeverNamesAStandbyPassesOverWhatWasPromotedByHand() {
+  void explicitTargetWithOverridesBypassesManualPromotion() {
     TestCluster cluster =
         promotedTooEarly().orderedFor("gamma", "competing-histories", "loss-not-allowed");
 
@@ -269,7 +269,7 @@ final class RuleTableTest {
 
   /** As after a restored control database: both are on one timeline. */
   @Test
-  void aPublishedPrimaryThatFollowsTheOnlyWriterNamesItsPrimaryItself() {
+  void adoptsWriterThatPublishedPrimaryReplicatesFrom() {
     TestCluster cluster =
         new TestCluster()
             .writes("beta", 2000, 2)
@@ -284,7 +284,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void anOldPrimaryThatNobodyCanFenceKeepsNobodyFromReplacingTheNextOne() {
+  void unfencedFormerPrimaryDoesNotBlockNextFailover() {
     TestCluster cluster =
         new TestCluster()
             .published("beta")
@@ -301,7 +301,7 @@ final class RuleTableTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
-  void eachRowDecidesItsCase(String rule, Outcome outcome, TestCluster cluster) {
+  void eachRuleMatchesItsScenario(String rule, Outcome outcome, TestCluster cluster) {
     Decision decision = cluster.snapshot().decide();
 
     assertThat(decision.rule()).isEqualTo(rule);
@@ -310,7 +310,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void everyRowHasACase() {
+  void everyRuleHasScenario() {
     List<String> tested = cases().map(arguments -> (String) arguments.get()[0]).distinct().toList();
 
     assertThat(tested)
@@ -319,7 +319,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void aSilentPrimaryIsReplacedWhereItsStandbysFormAQuorum() {
+  void unresponsivePrimaryFailsOverWithQuorumOrPolicyConsent() {
     assertThat(rule(TestCluster.silent("ANY 1 (beta, gamma)"))).isEqualTo("primary-dead");
     assertThat(
             rule(
@@ -330,7 +330,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void writesAreNotGivenUpForAPrimaryThatNoQuorumStops() {
+  void stalledPrimaryWithoutQuorumIsNotFailedOver() {
     TestCluster cluster =
         TestCluster.healthy()
             .diagnosed(Kind.WRITES_STALLED)
@@ -343,15 +343,15 @@ final class RuleTableTest {
   }
 
   @Test
-  void aRefusingPrimaryNeedsNoQuorumWhereBytesMayBeLost() {
+  void stoppedPrimaryNeedsNoQuorumWhenLossIsAllowed() {
     TestCluster cluster = TestCluster.dead().refuses("gamma").maxLossBytes(1);
 
     assertThat(rule(cluster)).isEqualTo("primary-dead");
   }
 
-  /** It was made anew from an older copy, say, and gamma never had the rest. */
+  /** For example, beta was rebuilt from an older backup, and gamma never had the rest. */
   @Test
-  void whoeverHoldsLessThanItConfirmedIsNoProofThatNothingIsLost() {
+  void standbyThatLostConfirmedWalDoesNotRuleOutLoss() {
     TestCluster cluster =
         new TestCluster()
             .sentBefore("alpha", "beta")
@@ -365,7 +365,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void aPrimaryNeverSeenAliveIsNotReplaced() {
+  void primaryNeverSeenIsNotReplaced() {
     TestCluster cluster =
         new TestCluster()
             .refuses("alpha")
@@ -380,14 +380,14 @@ final class RuleTableTest {
   }
 
   @Test
-  void aStandbyOfAnotherDatabaseIsNeverACandidate() {
+  void standbyWithOtherSystemIdentifierIsIgnored() {
     TestCluster cluster = TestCluster.dead().stranger("beta", 5000);
 
     assertThat(cluster.snapshot().decide().rule()).isEqualTo("loss-not-allowed");
   }
 
   @Test
-  void aNodeLeftAloneKeepsNobodyFromReplacingADeadPrimary() {
+  void writableNodeInMaintenanceDoesNotBlockFailover() {
     TestCluster cluster =
         new TestCluster()
             .synchronous("ANY 1 (gamma)")
@@ -402,24 +402,24 @@ final class RuleTableTest {
   }
 
   @Test
-  void whoMayNotBePromotedIsSaidInTheReason() {
+  void reasonListsIneligibleStandbys() {
     TestCluster cluster = TestCluster.dead().neverPromote("beta");
 
     assertThat(cluster.snapshot().decide().reason())
-        .contains("gamma is next", "beta is marked never to be promoted");
+        .contains("gamma is the promotion candidate", "beta is marked never to be promoted");
     TestCluster worked = TestCluster.dead().maintenance("beta").maxLossBytes(1);
     assertThat(worked.snapshot().decide().reason())
-        .contains("gamma is next", "beta is in maintenance");
+        .contains("gamma is the promotion candidate", "beta is in maintenance");
   }
 
-  /** It is not cut, so nobody reads what it has confirmed. */
+  /** It is not detached, so its final position is unknown. */
   @Test
-  void aStandbyInMaintenanceIsNoProofThatNothingIsLost() {
+  void standbyInMaintenanceDoesNotRuleOutLoss() {
     assertThat(rule(TestCluster.dead().maintenance("gamma"))).isEqualTo("loss-not-allowed");
   }
 
   @Test
-  void aPausedReplayBarsAStandby() {
+  void standbyWithPausedReplayIsNotPromoted() {
     TestCluster cluster = TestCluster.dead().replayPaused("beta", 1000);
 
     Decision decision = cluster.snapshot().decide();
@@ -428,7 +428,7 @@ final class RuleTableTest {
   }
 
   @Test
-  void anOldPrimaryThatReturnsIsFencedWhileAFailoverIsStillRunningToo() {
+  void returningFormerPrimaryIsFencedDuringFailover() {
     TestCluster cluster =
         TestCluster.healthy()
             .writes("alpha", 1100, 2)
@@ -439,15 +439,15 @@ final class RuleTableTest {
   }
 
   @Test
-  void theStrayIsTheOneToFence() {
+  void fencingTargetsUnpublishedWriter() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 1);
 
     assertThat(cluster.snapshot().decide().subject()).isEqualTo(cluster.node("beta").id());
   }
 
-  /** Scenario 20: it died while it was promoted, and the next one was promoted and published. */
+  /** Beta failed during its promotion, and the next candidate was promoted and published. */
   @Test
-  void ofTwoOnTheSameTimelineThePublishedOneCounts() {
+  void publishedPrimaryWinsOnSameTimeline() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2).writes("beta", 1100, 2);
 
     Decision decision = cluster.snapshot().decide();
@@ -457,18 +457,20 @@ final class RuleTableTest {
   }
 
   @Test
-  void whyAStrayIsLeftAloneIsSaid() {
+  void reasonExplainsWhyWriterIsNotFenced() {
     TestCluster cluster = TestCluster.healthy().writes("alpha", 1100, 2);
 
     assertThat(cluster.strangerWrites("beta", 1100, 1).snapshot().decide().reason())
-        .isEqualTo("beta came back as a primary and is not fenced: it holds another database");
+        .isEqualTo(
+            "beta came back as a primary and is not fenced: it has a different system"
+                + " identifier");
     assertThat(cluster.writes("beta", 1100, 1).maintenance("beta").snapshot().decide().reason())
         .endsWith("it is in maintenance");
     assertThat(cluster.paused().snapshot().decide().reason()).endsWith("the cluster is paused");
   }
 
   @Test
-  void explainTellsOfAHealthyClusterWhatADeathWouldMean() {
+  void predictsFailoverForHealthyCluster() {
     Decision decision = TestCluster.healthy().snapshot().ifPrimaryDied().decide();
 
     assertThat(decision.outcome()).isEqualTo(Outcome.FAIL_OVER);

@@ -18,23 +18,23 @@ class SecondPersonTest {
   private static final Policy ASKS = Policy.FASTEST.with(PolicyField.APPROVAL_REQUIRED, true);
 
   @Test
-  void isNeededWhereSomethingCanBeLost() {
+  void approvalIsRequiredWhenDataIsAtRisk() {
     assertThat(SecondPerson.needed(ASKS, decision(Outcome.FAIL_OVER, AT_RISK))).isTrue();
     assertThat(SecondPerson.needed(ASKS, decision(Outcome.ASK_WITNESSES, AT_RISK))).isTrue();
   }
 
   @Test
-  void whatIsUnknownMayBeAnything() {
+  void approvalIsRequiredWhenLossIsUnknown() {
     assertThat(SecondPerson.needed(ASKS, decision(Outcome.FAIL_OVER, null))).isTrue();
   }
 
   @Test
-  void isNotNeededWhereNothingIsLost() {
+  void approvalIsNotRequiredWithoutLoss() {
     assertThat(SecondPerson.needed(ASKS, decision(Outcome.FAIL_OVER, new Loss.None()))).isFalse();
   }
 
   @Test
-  void isNotNeededWhereThePolicyDoesNotAsk() {
+  void approvalIsNotRequiredWhenPolicyDisablesIt() {
     assertThat(SecondPerson.needed(Policy.FASTEST, decision(Outcome.FAIL_OVER, AT_RISK))).isFalse();
   }
 
@@ -43,18 +43,18 @@ class SecondPersonTest {
       value = Outcome.class,
       mode = EnumSource.Mode.EXCLUDE,
       names = {"FAIL_OVER", "ASK_WITNESSES"})
-  void isNotNeededForWhatIsNotDone(Outcome outcome) {
+  void approvalIsNotRequiredWithoutFailover(Outcome outcome) {
     assertThat(SecondPerson.needed(ASKS, decision(outcome, AT_RISK))).isFalse();
   }
 
   @Test
-  void aRefusalSaysWhatIsAtRisk() {
+  void refusalDescribesDataAtRisk() {
     Decision refused = SecondPerson.refused(decision(Outcome.FAIL_OVER, AT_RISK));
 
     assertThat(refused.outcome()).isEqualTo(Outcome.REFUSE);
     assertThat(refused.rule()).isEqualTo("second-person");
     assertThat(refused.reason())
-        .contains("an unknown amount is at risk: no quorum", "order it again");
+        .contains("an unknown amount of data is at risk: no quorum", "request the failover again");
   }
 
   private static Decision decision(Outcome outcome, @Nullable Loss loss) {

@@ -13,11 +13,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Under which name a server is waited for. */
+/** Tests how nodes are matched to {@code synchronous_standby_names}. */
 class StandbyNameTest {
-  /** Neither it nor the primary has told a name, and so neither speaks against the rule. */
+  /** Neither this node nor the primary reports a name, so neither contradicts the pattern. */
   @Test
-  void oneThatNeverToldItsNameIsNamedByTheRuleOfTheOtherStandbys() {
+  void infersUnknownNameFromOtherStandbys() {
     TestCluster cluster =
         new TestCluster()
             .without("alpha", "beta", "gamma")
@@ -38,19 +38,20 @@ class StandbyNameTest {
   static Stream<Arguments> noRule() {
     return Stream.of(
         Arguments.of(
-            "they follow two", List.of(new Named("db-2", "pg2"), new Named("db-3", "standby3"))),
-        Arguments.of("theirs is for other nodes", List.of(new Named("x-2", "pg2"))),
+            "two different patterns",
+            List.of(new Named("db-2", "pg2"), new Named("db-3", "standby3"))),
+        Arguments.of("the pattern does not fit this node", List.of(new Named("x-2", "pg2"))),
         Arguments.of("node and name have nothing in common", List.of(new Named("db", "main"))));
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("noRule")
-  void noNameIsMadeUpWhereTheOthersShowNoRule(String why, List<Named> others) {
+  void infersNoNameWithoutCommonPattern(String why, List<Named> others) {
     assertThat(StandbyName.likely("db-1", others)).containsExactly("db-1", "db_1");
   }
 
   @Test
-  void ofTwoThatShareANameTheOneThatIsFedByTheOtherConfirmsNothing() {
+  void cascadingStandbyWithSharedNameDoesNotConfirmCommits() {
     TestCluster cluster =
         new TestCluster()
             .synchronous("ANY 2 (shared)")
@@ -64,7 +65,7 @@ class StandbyNameTest {
   }
 
   @Test
-  void aStandbyConfirmsThoughAnotherFeedsAStrangerOfItsName() {
+  void directStandbyConfirmsDespiteCascadingReceiverWithSameName() {
     TestCluster cluster =
         new TestCluster()
             .synchronous("ANY 1 (gamma)")

@@ -24,23 +24,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Times are seconds on a clock that begins at an arbitrary moment. */
+/** Tests the mass-failover circuit breaker. Times are seconds from an arbitrary origin. */
 class StormBrakeTest {
   private static final long ORIGIN = -987_654_321_000_000L;
 
-  private static final String WHERE = "in eu, and no server elsewhere could testify";
+  private static final String WHERE =
+      "in eu, and there is no node elsewhere to confirm a region outage";
 
   private final StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
 
   @ParameterizedTest(name = "{0} of {1}: {2}")
   @CsvSource({"2, 2, false", "3, 3, true", "3, 9, true", "3, 10, false", "4, 12, true"})
-  void aThirdOfTheFleetFailingAtOnceIsAStorm(int failing, int watched, boolean storm) {
+  void tripsWhenThirdOfFleetFailsAtOnce(int failing, int watched, boolean storm) {
     assertThat(brake.look(fleet(clusters(failing), watched), at(0)).isPresent()).isEqualTo(storm);
     assertThat(brake.on()).isEqualTo(storm);
   }
 
   @Test
-  void itSaysHowManyFailTogetherAndForHowLong() {
+  void reportsFailureCountAndDuration() {
     brake.look(fleet(clusters(3), 9), at(0));
 
     assertThat(brake.look(fleet(clusters(4), 9), at(2)))
@@ -48,7 +49,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void aClusterThatWasFailedOverInBetweenStillCounts() {
+  void recentlyFailedOverClusterStillCounts() {
     brake.look(fleet(clusters(0, 1), 9), at(0));
     brake.look(fleet(clusters(1, 2), 9), at(1));
 
@@ -56,7 +57,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void thoseThatFailedLongAgoDoNotFailTogether() {
+  void failuresOutsideWindowDoNotCount() {
     brake.look(fleet(clusters(0, 1), 9), at(0));
     brake.look(fleet(clusters(1, 2), 9), at(1));
 
@@ -64,7 +65,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void itStaysOnWhileAnyClusterFails() {
+  void staysTrippedWhileAnyClusterFails() {
     brake.look(fleet(clusters(3), 9), at(0));
     for (int second = 1; second < 60; second++) {
       assertThat(brake.look(fleet(clusters(1), 9), at(second))).isPresent();
@@ -72,7 +73,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void itEndsByItselfWhenEveryClusterHasBeenWellForAWhile() {
+  void resetsAfterAllClustersStayHealthy() {
     brake.look(fleet(clusters(3), 9), at(0));
 
     assertThat(brake.look(fleet(List.of(), 9), at(10))).isPresent();
@@ -81,14 +82,14 @@ class StormBrakeTest {
   }
 
   @Test
-  void whenNobodyLookedForLongAFailureAfterwardsStandsAlone() {
+  void resetsAfterLongGapBetweenUpdates() {
     brake.look(fleet(clusters(3), 9), at(0));
 
     assertThat(brake.look(fleet(clusters(1), 9), at(60))).isEmpty();
   }
 
   @Test
-  void releasedItStaysOffForThoseThatWereFailing() {
+  void releaseExcludesCurrentFailures() {
     brake.look(fleet(clusters(3), 9), at(0));
 
     brake.release();
@@ -99,7 +100,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void afterARelaseAnotherStormPutsItOnAgain() {
+  void newMassFailureTripsAgainAfterRelease() {
     brake.look(fleet(clusters(3), 9), at(0));
     brake.release();
     brake.look(fleet(clusters(0, 3), 9), at(1));
@@ -109,7 +110,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void whoWasWellAfterTheReleaseCountsAgain() {
+  void clusterCountsAgainAfterRecovery() {
     brake.look(fleet(clusters(3), 9), at(0));
     brake.release();
     brake.look(fleet(List.of(), 9), at(1));
@@ -118,7 +119,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void aReleaseWhileItIsOffLetsWhatFailsGoOnCounting() {
+  void releaseHasNoEffectUnlessTripped() {
     brake.look(fleet(clusters(2), 9), at(0));
 
     assertThat(brake.release()).isFalse();
@@ -128,7 +129,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void itTellsTheStormAsOfTheLastLook() {
+  void reportsStateAsOfLastUpdate() {
     brake.look(fleet(clusters(2), 9), at(0));
     assertThat(brake.storm(at(1))).isEmpty();
 
@@ -145,8 +146,7 @@ class StormBrakeTest {
     "2, 2, 9, false",
     "0, 3, 10, false"
   })
-  void aStormIsForeseenFromWhatIsSupposedAndTheBrakeStaysOff(
-      int failing, int supposed, int watched, boolean storm) {
+  void predictionDoesNotTripBreaker(int failing, int supposed, int watched, boolean storm) {
     brake.look(fleet(clusters(failing), watched), at(0));
 
     assertThat(brake.foresee(fleet(clusters(supposed), watched), at(1)).isPresent())
@@ -156,7 +156,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void whatFailedAShortWhileAgoCountsWithWhatIsSupposed() {
+  void predictionIncludesRecentFailures() {
     brake.look(fleet(clusters(0, 2), 9), at(0));
 
     assertThat(brake.foresee(fleet(clusters(2, 3), 9), at(9)))
@@ -165,7 +165,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void whileItIsOnItIsForeseenToStayOnForHoweverFew() {
+  void trippedBreakerIsPredictedToStayTripped() {
     brake.look(fleet(clusters(3), 9), at(0));
 
     assertThat(brake.foresee(fleet(clusters(3, 4), 9), at(2)))
@@ -173,16 +173,15 @@ class StormBrakeTest {
   }
 
   @Test
-  void thoseThatWereReleasedAreNoStormToForesee() {
+  void predictionExcludesReleasedFailures() {
     brake.look(fleet(clusters(3), 9), at(0));
     brake.release();
 
     assertThat(brake.foresee(fleet(clusters(3), 9), at(1))).isEmpty();
   }
 
-  /** One cluster that fails for long does not make a storm of two that fail later. */
   @Test
-  void whatHasBeenFailingForLongBelongsToNoStorm() {
+  void longStandingFailureDoesNotCount() {
     brake.look(fleet(clusters(1), 9), at(0));
     for (int second = 1; second <= 70; second++) {
       brake.look(fleet(clusters(1), 9), at(second));
@@ -192,9 +191,9 @@ class StormBrakeTest {
     assertThat(brake.look(fleet(clusters(4), 9), at(72)).orElseThrow().failing()).isEqualTo(3);
   }
 
-  /** Nobody may replace some clusters of the first. */
+  /** Some clusters of the first region may be impossible to fail over. */
   @Test
-  void aRegionThatIsLostAWhileAfterAnotherIsNoStorm() {
+  void laterSecondRegionOutageDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
       assertThat(brake.look(threeRegions().lost("eu").view(), later(second))).isEmpty();
     }
@@ -202,9 +201,9 @@ class StormBrakeTest {
     assertThat(brake.look(threeRegions().longGone("eu").lost("us").view(), later(20))).isEmpty();
   }
 
-  /** Nobody may replace it, and it may go on failing. */
+  /** The single cluster cannot be failed over, so it keeps failing. */
   @Test
-  void aRegionThatIsLostAWhileAfterASingleClusterIsNoStorm() {
+  void regionOutageAfterEarlierSingleFailureDoesNotTrip() {
     for (int second = 0; second < 20; second++) {
       assertThat(brake.look(oneElsewhere().failing(4).view(), later(second))).isEmpty();
     }
@@ -214,7 +213,7 @@ class StormBrakeTest {
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"10, true", "11, false"})
-  void doubtAboutARegionThatWasFoundLostIsAStormOnlyWhileTheLossIsNew(int seconds, boolean storm) {
+  void conflictingEvidenceTripsOnlyEarlyInRegionOutage(int seconds, boolean storm) {
     brake.look(threeRegions().lost("eu").view(), later(0));
     brake.look(threeRegions().lost("eu").view(), later(5));
 
@@ -225,7 +224,7 @@ class StormBrakeTest {
 
   @ParameterizedTest(name = "after {0} s: {1}")
   @CsvSource({"11, true", "60, true", "61, false"})
-  void aFailureThatNothingExplainsCountsWithOthersForAMinute(int seconds, boolean storm) {
+  void unexplainedFailureCountsForOneMinute(int seconds, boolean storm) {
     for (int second = 0; second < seconds; second++) {
       brake.look(fleet(clusters(1), 9), at(second));
     }
@@ -237,9 +236,9 @@ class StormBrakeTest {
     return new TestFleet().clusters(4, "eu", "us").clusters(1, "us").clusters(1, "ap", "us");
   }
 
-  /** Three of nine were a storm; of ten they are none. */
+  /** Three of nine trip the breaker; three of ten do not. */
   @Test
-  void whatIsWorkedOnIsNeitherFailingNorWatched() {
+  void pausedAndMaintainedClustersAreExcluded() {
     TestFleet fleet = TestFleet.scattered(10).failing(0, 1, 2);
     assertThat(brake.look(fleet.view(), TestCluster.NOW)).isEmpty();
 
@@ -258,7 +257,7 @@ class StormBrakeTest {
   }
 
   @Test
-  void aLostRegionIsNoStormAndEndsOne() {
+  void resetsWhenRegionOutageExplainsRemainingFailures() {
     TestFleet world = new TestFleet().clusters(3, "eu", "us").clusters(2, "us", "ap");
     brake.look(world.failing(3, 4).lost("eu").view(), TestCluster.NOW);
     assertThat(brake.on()).isTrue();
@@ -270,7 +269,7 @@ class StormBrakeTest {
     assertThat(brake.on()).isFalse();
   }
 
-  /** So many clusters in one region and none elsewhere, of which some have lost their primaries. */
+  /** Creates a single-region fleet in which the given clusters have lost their primaries. */
   private static FleetView fleet(List<ClusterId> failing, int watched) {
     Set<ClusterId> all = new LinkedHashSet<>(failing);
     all.addAll(clusters(1_000, 1_000 + watched));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class SwitchoverRulesTest {
   @Test
-  void aHealthyClusterIsSwitchedOverToTheNamedStandby() {
+  void healthyClusterSwitchesToRequestedStandby() {
     TestCluster cluster = TestCluster.healthy();
 
     Decision decision = switchOver(cluster, "gamma");
@@ -30,14 +30,14 @@ class SwitchoverRulesTest {
   }
 
   @Test
-  void withoutATargetTheBestStandbyIsMeant() {
+  void choosesBestStandbyWithoutTarget() {
     TestCluster cluster = TestCluster.healthy().priority("gamma", 5);
 
     assertThat(switchOver(cluster, null).subject()).isEqualTo(cluster.node("gamma").id());
   }
 
   @Test
-  void aFewBytesOfWalAreNoPreference() {
+  void priorityOutranksSmallLag() {
     TestCluster cluster = TestCluster.healthy().streams("beta", 900).priority("beta", 5);
 
     assertThat(switchOver(cluster, null).subject()).isEqualTo(cluster.node("beta").id());
@@ -47,9 +47,11 @@ class SwitchoverRulesTest {
     return Stream.of(
         Arguments.of("by name", TestCluster.healthy().listed("gamma", "beta"), "beta, gamma"),
         Arguments.of(
-            "by name, whoever has more", TestCluster.healthy().streams("beta", 900), "beta, gamma"),
+            "by name, regardless of WAL position",
+            TestCluster.healthy().streams("beta", 900),
+            "beta, gamma"),
         Arguments.of(
-            "by what holds its replay up before priority",
+            "by replay conflicts before priority",
             TestCluster.healthy().streamsHeldUpBySessions("beta", 1000).priority("beta", 5),
             "gamma, beta"),
         Arguments.of("by priority", TestCluster.healthy().priority("gamma", 5), "gamma, beta"),
@@ -65,7 +67,7 @@ class SwitchoverRulesTest {
 
   @ParameterizedTest(name = "{0}: {2}")
   @MethodSource("preferences")
-  void targetsArePreferred(String by, TestCluster cluster, String order) {
+  void ranksTargetsByPreference(String by, TestCluster cluster, String order) {
     assertThat(
             switchOver(cluster, null).candidates().stream()
                 .map(candidate -> candidate.node().name()))
@@ -84,7 +86,7 @@ class SwitchoverRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("vetoes")
-  void eachGuardForbidsItAndSaysHowItIsLifted(String guard, TestCluster cluster) {
+  void eachGuardBlocksSwitchoverAndNamesRemedy(String guard, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
     assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
@@ -97,14 +99,14 @@ class SwitchoverRulesTest {
     return Stream.of(
         Arguments.of("is in maintenance", TestCluster.healthy().maintenance("beta")),
         Arguments.of("never to be promoted", TestCluster.healthy().neverPromote("beta")),
-        Arguments.of("does not stream", TestCluster.healthy().receivesNothing("beta", 1000)),
-        Arguments.of("does not stream", TestCluster.healthy().connects("beta", 1000)),
+        Arguments.of("is not streaming", TestCluster.healthy().receivesNothing("beta", 1000)),
+        Arguments.of("is not streaming", TestCluster.healthy().connects("beta", 1000)),
         Arguments.of("and have 0", TestCluster.healthy().connects("gamma", 1000)),
         Arguments.of(
             "streams from gamma, not from the primary",
             TestCluster.healthy().streams("beta", 1000, 1, "gamma")),
         Arguments.of(
-            "would not take writes soon", TestCluster.healthy().streamsDelayed("beta", 1000)),
+            "would be slow to promote", TestCluster.healthy().streamsDelayed("beta", 1000)),
         Arguments.of("does not answer", TestCluster.healthy().refuses("beta")),
         Arguments.of("replay paused", TestCluster.healthy().replayPaused("beta", 1000)),
         Arguments.of("is on timeline 2", TestCluster.healthy().receivesNothing("beta", 1000, 2)),
@@ -130,7 +132,7 @@ class SwitchoverRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("bars")
-  void aTargetThatWillNotDoIsRefusedWithItsReason(String reason, TestCluster cluster) {
+  void ineligibleTargetIsRefusedWithReason(String reason, TestCluster cluster) {
     Decision decision = switchOver(cluster, "beta");
 
     assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
@@ -155,30 +157,30 @@ class SwitchoverRulesTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("waitingForNobody")
-  void aTargetWhoseCommitsWouldWaitForNobodyNeedsNoOther(String why, TestCluster cluster) {
+  void asynchronousTargetNeedsNoOtherStandby(String why, TestCluster cluster) {
     Decision decision = switchOver(cluster.synchronous("").writes("alpha", 1000), "beta");
 
     assertThat(decision.reason()).startsWith("beta becomes the primary");
   }
 
   @Test
-  void sessionsThatHoldItsReplayUpDoNotBarATarget() {
+  void recoveryConflictDoesNotDisqualifyTarget() {
     TestCluster cluster = TestCluster.healthy().streamsHeldUpBySessions("beta", 1000);
 
     assertThat(switchOver(cluster, "beta").outcome()).isEqualTo(Outcome.SWITCH_OVER);
   }
 
   @Test
-  void aTargetMayLagOneSegmentAndNoByteMore() {
+  void targetMayLagAtMostOneSegment() {
     TestCluster just = TestCluster.healthy().writes("alpha", 1000 + SwitchoverTargets.MOST_LAG);
     TestCluster more = TestCluster.healthy().writes("alpha", 1001 + SwitchoverTargets.MOST_LAG);
 
     assertThat(switchOver(just, "beta").outcome()).isEqualTo(Outcome.SWITCH_OVER);
-    assertThat(switchOver(more, "beta").reason()).contains("lags 16.0 MB");
+    assertThat(switchOver(more, "beta").reason()).contains("is 16.0 MB behind");
   }
 
   @Test
-  void whereNoStandbyWillDoEachSaysWhy() {
+  void listsEveryStandbyWhenNoneIsEligible() {
     TestCluster cluster = TestCluster.healthy().neverPromote("beta").neverPromote("gamma");
 
     Decision decision = switchOver(cluster, null);
@@ -188,7 +190,7 @@ class SwitchoverRulesTest {
   }
 
   @Test
-  void thePreferredTargetsComeFirstAndTheBarredLast() {
+  void ineligibleTargetsAreListedLast() {
     TestCluster cluster = TestCluster.healthy().neverPromote("beta");
 
     List<String> order =

@@ -15,7 +15,7 @@ class ClusterWatchAgeTest {
   private final Scene scene = Scene.healthy("eu", "us", "ap");
 
   @Test
-  void whereEveryNodeHasAnsweredLatelyNothingChangesByTimeAlone() {
+  void freshHealthyClusterNeedsNoReevaluation() {
     scene.checked("eu", new WriteCheck.Accepted(Duration.ofMillis(2)));
 
     assertThat(ages(0)).isFalse();
@@ -23,33 +23,33 @@ class ClusterWatchAgeTest {
   }
 
   @Test
-  void anAnswerThatGetsOldIsLookedAtAgain() {
+  void oldObservationNeedsReevaluation() {
     scene.at(1_000).answers("eu", primary("0/1000"));
 
     assertThat(ages(1_501)).isTrue();
   }
 
   @Test
-  void silenceGrows() {
+  void unresponsiveNodeNeedsReevaluation() {
     scene.at(100).fails("us", FailureKind.TIMED_OUT);
 
     assertThat(ages(100)).isTrue();
   }
 
   @Test
-  void whatWasNeverSeenMayStayAway() {
+  void unprobedNodeNeedsReevaluation() {
     assertThat(ClusterWatch.ages(Scene.of("eu").seen(), 0)).isTrue();
   }
 
   @Test
-  void aWriteThatDoesNotComeThroughIsForgottenAfterAWhile() {
+  void stuckWriteNeedsReevaluation() {
     scene.checked("eu", new WriteCheck.Stuck("IO/WALSync"));
 
     assertThat(ages(100)).isTrue();
   }
 
   @Test
-  void commitsThatWaitAreStalledAfterAWhile() {
+  void waitingCommitsNeedReevaluation() {
     scene
         .at(100)
         .answers("eu", synchronousPrimary("0/1000", "ANY 1 (us)", sender("us", "async", null)));

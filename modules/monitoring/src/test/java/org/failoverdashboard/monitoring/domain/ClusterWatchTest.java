@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
 
-/** One who listens takes long, as on a machine that is full. */
+/** Tests how views are published, including while a slow listener holds the lock. */
 @Timeout(value = 30, threadMode = ThreadMode.SEPARATE_THREAD)
 class ClusterWatchTest {
   private final SystemTime time = new SystemTime();
@@ -49,14 +49,14 @@ class ClusterWatchTest {
   }
 
   @Test
-  void whoAsksWhatIsKnownWaitsForNobody() {
+  void readersAreNotBlockedBySlowListener() {
     assertThat(watch.view().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
     assertThat(watch.current().diagnosis().kind()).isEqualTo(Diagnosis.Kind.HEALTHY);
     assertThat(watch.observations().cluster()).isEqualTo(cluster);
   }
 
   @Test
-  void whoLooksAgainAtAllOfThemGoesOnToTheNext() {
+  void reevaluationIsNotBlockedBySlowListener() {
     assertThat(ClusterWatch.ages(watch.observations(), time.nanoTime())).isTrue();
 
     watch.reconsider();
@@ -66,7 +66,7 @@ class ClusterWatchTest {
   }
 
   @Test
-  void nobodyIsToldThatNothingChangedWhileThePrimaryAnswers() {
+  void unchangedViewIsNotPublishedWhilePrimaryResponds() {
     AtomicInteger told = new AtomicInteger();
     ClusterWatch quick = new ClusterWatch(cluster, counting(told), time);
     quick.observed(answeredTwoSecondsAgo());
@@ -77,11 +77,11 @@ class ClusterWatchTest {
 
     quick.observed(failedTwoSecondsAgo());
     quick.reconsider();
-    assertThat(told).as("silence means more by time alone").hasValue(3);
+    assertThat(told).as("an outage is re-evaluated as time passes").hasValue(3);
   }
 
   @Test
-  void aViewIsOfTheMomentBeforeAnybodyWasToldOfIt() {
+  void viewIsTimestampedBeforeListenersRun() {
     ManualTime manual = new ManualTime();
     Instant known = manual.now();
     List<ClusterViewChanged> told = new ArrayList<>();
@@ -97,9 +97,9 @@ class ClusterWatchTest {
     assertThat(told).extracting(ClusterViewChanged::at).containsExactly(known);
   }
 
-  /** As one that was imported paused: nobody publishes its primary before it is resumed. */
+  /** A cluster that was imported paused has no published primary until it is resumed. */
   @Test
-  void clientsFindTheOnlyWriterOfAPausedClusterThatWasJustAdded() {
+  void newPausedClusterRoutesToItsOnlyWriter() {
     Cluster added = Scene.of("eu").unpublished().paused().seen().cluster();
     ClusterWatch quick = new ClusterWatch(added, counting(new AtomicInteger()), time);
     assertThat(quick.view().successor()).isNull();

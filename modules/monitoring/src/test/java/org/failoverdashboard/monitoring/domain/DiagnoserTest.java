@@ -27,25 +27,25 @@ class DiagnoserTest {
   private final Scene scene = Scene.healthy("eu", "us", "ap");
 
   @Test
-  void nothingIsKnownBeforeAnybodyWasSeen() {
+  void unknownBeforeFirstProbe() {
     assertThat(kind(Scene.of("eu", "us"))).isEqualTo(Kind.UNKNOWN);
     assertThat(kind(Scene.of("eu", "us").unpublished())).isEqualTo(Kind.UNKNOWN);
   }
 
   @Test
-  void aPrimaryWithAllItsStandbysIsHealthy() {
+  void healthyWhenAllStandbysStream() {
     assertThat(kind(scene)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void aPrimaryWithoutStandbysIsNotSaidToHaveAny() {
+  void evidenceMentionsMissingStandbyForSingleNode() {
     Scene alone = Scene.healthy("eu");
     assertThat(Diagnoser.diagnose(alone.seen(), alone.nowNanos()).evidence())
-        .isEqualTo("eu takes writes, and has no standby");
+        .isEqualTo("eu accepts writes and has no standby");
   }
 
   @Test
-  void aStandbyThatReceivesNothingDegrades() {
+  void degradedWhenStandbyIsDisconnected() {
     scene.at(250).answers("us", disconnectedStandby("0/1000"));
 
     assertThat(kind(scene)).isEqualTo(Kind.DEGRADED);
@@ -53,14 +53,14 @@ class DiagnoserTest {
   }
 
   @Test
-  void aStandbyThatIsGoneDegrades() {
+  void degradedWhenStandbyIsDown() {
     scene.at(250).fails("ap", FailureKind.REFUSED);
 
     assertThat(kind(scene)).isEqualTo(Kind.DEGRADED);
   }
 
   @Test
-  void twoNodesThatTakeWritesAreTwoPrimaries() {
+  void twoPrimariesWhenTwoNodesAcceptWrites() {
     scene.at(250).answers("us", primary("0/2000"));
 
     assertThat(diagnosis(scene).kind()).isEqualTo(Kind.TWO_PRIMARIES);
@@ -68,18 +68,18 @@ class DiagnoserTest {
   }
 
   @Test
-  void aSecondPrimaryThatIsFencedIsNoSecondPrimary() {
+  void fencedNodeIsNotSecondPrimary() {
     scene.at(250).answers("us", readOnlyPrimary("0/2000"));
 
     assertThat(kind(scene)).isEqualTo(Kind.DEGRADED);
   }
 
-  /** Its password was changed while it was away, or its clients have taken every slot. */
+  /** The password changed during its outage, or clients hold every connection slot. */
   @ParameterizedTest
   @EnumSource(
       value = FailureKind.class,
       names = {"AUTHENTICATION", "NO_PASSWORD", "TOO_MANY_CONNECTIONS", "ERROR"})
-  void anOldPrimaryThatIsUpAndLetsNobodyInMayTakeWritesBesideTheNextOne(FailureKind kind) {
+  void twoPrimariesWhenFormerPrimaryRejectsConnections(FailureKind kind) {
     scene.at(250).fails("eu", FailureKind.REFUSED).answers("us", primary("0/2000"));
     scene.published("us").answers("ap", standbyOf("us", "0/2000"));
     assertThat(kind(scene)).isEqualTo(Kind.DEGRADED);
@@ -88,12 +88,12 @@ class DiagnoserTest {
 
     assertThat(kind(scene)).isEqualTo(Kind.TWO_PRIMARIES);
     assertThat(diagnosis(scene).evidence())
-        .contains("eu was the primary before, is up again", "may take writes beside us");
+        .contains("former primary eu is running again", "may be accepting writes alongside us");
   }
 
-  /** The program was started after the password was changed, and never got an answer of it. */
+  /** This instance started after the password changed, so it never probed the node successfully. */
   @Test
-  void whereNobodySawTheOldPrimaryWriteTheRecordsTellThatItWasOne() {
+  void unobservedFormerPrimaryIsRecognizedFromRecords() {
     Scene started =
         Scene.of("eu", "us", "ap")
             .published("us")
@@ -108,9 +108,9 @@ class DiagnoserTest {
     assertThat(kind(started)).as("it was seen as a standby since").isEqualTo(Kind.DEGRADED);
   }
 
-  /** Debian's servers all call themselves so, and each has a pg_hba.conf of its own. */
+  /** On Debian, all servers share this name, and each has its own pg_hba.conf. */
   @Test
-  void anOldPrimaryThatWasCopiedAnewIsKnownByHowManyStream() {
+  void rebuiltFormerPrimaryIsRecognizedByReceiverCount() {
     String name = "15/main";
     scene.at(250).answers("eu", reporting(name, primary("0/1000")));
     scene.at(300).published("us").fails("eu", FailureKind.AUTHENTICATION);
@@ -124,11 +124,13 @@ class DiagnoserTest {
     assertThat(kind(scene)).isEqualTo(Kind.DEGRADED);
 
     scene.at(600).fails("eu", FailureKind.TOO_MANY_CONNECTIONS);
-    assertThat(kind(scene)).as("somebody else streams").isEqualTo(Kind.TWO_PRIMARIES);
+    assertThat(kind(scene))
+        .as("the second receiver may be another server")
+        .isEqualTo(Kind.TWO_PRIMARIES);
   }
 
   @Test
-  void aDeadPrimaryIsDeadThoughAnotherNodeTakesWrites() {
+  void deadEvenWhenAnotherNodeAcceptsWrites() {
     scene.at(250).answers("us", primary("0/900"));
     scene.at(500).answers("eu", primary("0/1000"));
     scene.at(510).fails("eu", FailureKind.REFUSED).answers("us", primary("0/900"));
@@ -138,7 +140,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void aPublishedPrimaryThatTakesNoWritesIsNone() {
+  void noPrimaryWhenPublishedPrimaryIsNotWritable() {
     scene.at(250).answers("eu", disconnectedStandby("0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.NO_PRIMARY);
 
@@ -147,22 +149,22 @@ class DiagnoserTest {
   }
 
   @Test
-  void aPrimaryThatNobodyPublishedIsNamed() {
+  void namesUnpublishedWriter() {
     scene.unpublished();
 
     assertThat(kind(scene)).isEqualTo(Kind.NO_PRIMARY);
     assertThat(diagnosis(scene).primary()).isEqualTo(scene.seen("eu").node().id());
   }
 
-  /** As a standby cluster of Patroni that is declared by itself; one of its nodes may be away. */
+  /** For example, a Patroni standby cluster that is declared on its own. */
   @Test
-  void standbysOfAServerThatIsNoNodeFollowIt() {
+  void followingWhenStandbysHaveExternalUpstream() {
     Scene standbys = Scene.of("eu", "us").unpublished().at(0);
     standbys.answers("eu", standbyOf("other", "0/1000")).answers("us", standbyOf("eu", "0/1000"));
 
     assertThat(kind(standbys)).isEqualTo(Kind.FOLLOWING);
     assertThat(diagnosis(standbys).evidence())
-        .startsWith("follows a server outside this cluster: eu streams from other");
+        .startsWith("replicating from a server outside this cluster: eu streams from other");
 
     standbys.at(250).fails("us", FailureKind.REFUSED);
     assertThat(kind(standbys)).isEqualTo(Kind.FOLLOWING);
@@ -172,7 +174,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void standbysAloneHaveNoPrimary() {
+  void noPrimaryWhenOnlyStandbysRespond() {
     scene.at(250).fails("eu", FailureKind.REFUSED).unpublished();
 
     assertThat(kind(scene)).isEqualTo(Kind.NO_PRIMARY);
@@ -180,7 +182,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void whatWasSeenTooLongAgoIsNotBelieved() {
+  void unknownWhenObservationsAreStale() {
     scene.at(scene.seen().staleAfter().toMillis() + 1);
 
     assertThat(kind(scene)).isEqualTo(Kind.UNKNOWN);
@@ -197,7 +199,7 @@ class DiagnoserTest {
         "AUTHENTICATION",
         "ERROR"
       })
-  void aPrimaryThatAnswersWithAnErrorIsRejecting(FailureKind kind) {
+  void rejectingWhenPrimaryReturnsError(FailureKind kind) {
     scene.at(250).fails("eu", kind);
     standbysAreCut(300);
 
@@ -208,7 +210,7 @@ class DiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"CONNECTION_LOST", "NOT_POSTGRESQL", "UNTRUSTED"})
-  void anEndThatProvesNothingIsASuspicion(FailureKind kind) {
+  void suspectedWhenFailureIsInconclusive(FailureKind kind) {
     scene.at(250).fails("eu", kind);
     standbysAreCut(300);
 
@@ -219,7 +221,7 @@ class DiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"REFUSED", "RESET"})
-  void aRefusalIsProofAtOnceWhenNoStandbyHearsThePrimary(FailureKind kind) {
+  void deadImmediatelyWhenStoppedAndNoStandbyStreams(FailureKind kind) {
     scene.at(250).fails("eu", kind);
     standbysAreCut(251);
 
@@ -228,7 +230,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void aRefusalIsNoProofBeforeEveryStandbyWasAskedAnew() {
+  void suspectedUntilEveryStandbyIsProbedAgain() {
     scene
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -236,22 +238,22 @@ class DiagnoserTest {
         .answers("us", disconnectedStandby("0/1"));
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("asking ap");
+    assertThat(diagnosis(scene).evidence()).endsWith("waiting for confirmation from ap");
   }
 
   @Test
-  void aStandbyMayLearnOfTheEndAMomentLater() {
+  void suspectedUntilLastStandbyDisconnects() {
     scene.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
     scene.at(252).answers("us", standbyOf("eu", "0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("still heard by us, asking again");
+    assertThat(diagnosis(scene).evidence()).endsWith("still replicating to us; checking again");
 
     scene.at(254).answers("us", disconnectedStandby("0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
-  void aStandbyThatDoesNotAnswerIsNotWaitedFor() {
+  void unreachableStandbyDoesNotDelayConfirmation() {
     scene
         .at(250)
         .fails("eu", FailureKind.REFUSED)
@@ -262,20 +264,20 @@ class DiagnoserTest {
   }
 
   @Test
-  void silenceIsASuspicionUntilTheLimit() {
+  void unresponsivePrimaryIsSuspectedUntilTimeout() {
     scene.at(0).fails("eu", FailureKind.TIMED_OUT);
     standbysAreCut(499);
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).contains("499 ms of 500 ms");
+    assertThat(diagnosis(scene).evidence()).contains("(for 499 ms; the timeout is 500 ms)");
   }
 
-  /** A container that is gone takes its name with it. */
+  /** The host name of a removed container no longer resolves. */
   @ParameterizedTest
   @EnumSource(
       value = FailureKind.class,
       names = {"TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
-  void silenceBeyondTheLimitIsProofWhenTheStandbysWereSilentAsLong(FailureKind kind) {
+  void deadAfterTimeoutWhenStandbysAlsoLostContact(FailureKind kind) {
     scene.at(100).fails("eu", kind);
     standbysAreCut(600);
 
@@ -283,19 +285,19 @@ class DiagnoserTest {
   }
 
   @Test
-  void silenceIsNoProofWhileAStandbyHeardSomethingJustNow() {
+  void suspectedWhileStandbyHasRecentMessage() {
     scene.at(100).fails("eu", FailureKind.TIMED_OUT);
     scene.at(400).answers("us", standbyOf("eu", "0/2000"));
     standbysAreCut(700);
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("just now heard by us");
+    assertThat(diagnosis(scene).evidence()).endsWith("a moment ago it was still replicating to us");
 
     standbysAreCut(901);
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
-  void silenceIsCountedFromTheFirstLookThatFailed() {
+  void timeoutCountsFromFirstFailedProbe() {
     scene.at(0).fails("eu", FailureKind.TIMED_OUT).at(450).fails("eu", FailureKind.TIMED_OUT);
     standbysAreCut(501);
 
@@ -306,17 +308,17 @@ class DiagnoserTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"REFUSED", "RESET", "TIMED_OUT", "UNROUTABLE", "UNRESOLVED"})
-  void aPrimaryThatAStandbyStillHearsIsUnreachable(FailureKind kind) {
+  void unreachableWhileStandbyStillStreams(FailureKind kind) {
     scene.at(100).fails("eu", kind);
     scene.at(700).answers("us", standbyOf("eu", "0/2000"));
     scene.answers("ap", disconnectedStandby("0/2000"));
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_UNREACHABLE);
-    assertThat(diagnosis(scene).evidence()).endsWith("still heard by us");
+    assertThat(diagnosis(scene).evidence()).endsWith("it is still replicating to us");
   }
 
   @Test
-  void aStandbyOfAStandbyBearsNoWitness() {
+  void cascadingStandbyIsNotWitness() {
     scene.at(50).answers("ap", standbyOf("us", "0/1000"));
     scene.at(250).fails("eu", FailureKind.REFUSED);
     scene.at(300).answers("us", disconnectedStandby("0/1000"));
@@ -326,7 +328,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void norDoesItWhenItsOwnStandbyIsGone() {
+  void cascadingStandbyIsNotWitnessWhenItsUpstreamFails() {
     scene.at(50).answers("ap", standbyOf("us", "0/1000"));
     scene.at(250).fails("eu", FailureKind.REFUSED).fails("us", FailureKind.REFUSED);
     scene.at(300).answers("ap", disconnectedStandby("0/1000"));
@@ -335,7 +337,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void aStandbyThatHadLostThePrimaryLongBeforeIsNoWitness() {
+  void longDisconnectedStandbyIsNotWitness() {
     scene.at(50).answers("us", disconnectedStandby("0/1000"));
     scene.at(50).answers("ap", disconnectedStandby("0/1000"));
     stillWell(10_060);
@@ -343,11 +345,11 @@ class DiagnoserTest {
     standbysAreCut(10_100);
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("to bear witness");
+    assertThat(diagnosis(scene).evidence()).endsWith("no reachable standby was streaming from it");
   }
 
   @Test
-  void norDoesItsSilenceOutweighOneThatStreamed() {
+  void onlyRecentlyStreamingStandbyConfirmsFailure() {
     scene.at(50).answers("us", disconnectedStandby("0/1000"));
     stillWell(10_060);
     scene.at(10_060).answers("ap", standbyOf("eu", "0/1000"));
@@ -355,11 +357,11 @@ class DiagnoserTest {
     standbysAreCut(10_100);
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(scene).evidence()).endsWith("no longer heard by ap");
+    assertThat(diagnosis(scene).evidence()).endsWith("the failure is confirmed by ap");
   }
 
   @Test
-  void aStandbyThatLostItAMomentBeforeUsIsAWitness() {
+  void recentlyDisconnectedStandbyIsWitness() {
     scene.at(50).answers("us", disconnectedStandby("0/1000"));
     scene.at(50).answers("ap", disconnectedStandby("0/1000"));
     stillWell(9_000);
@@ -369,9 +371,9 @@ class DiagnoserTest {
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
-  /** It was frozen for half a minute, in which the primary died, and looked at nobody. */
+  /** The instance was frozen for half a minute, during which the primary failed. */
   @Test
-  void anObserverThatStoodStillHasTheWitnessesOfBefore() {
+  void witnessesAreKeptAcrossInstanceStall() {
     scene.at(30_000).fails("eu", FailureKind.REFUSED);
     standbysAreCut(30_010);
 
@@ -380,7 +382,7 @@ class DiagnoserTest {
 
   /** It recovered from a crash for a while, and died again before any standby was back. */
   @Test
-  void aPrimaryThatWasBackForAMomentHasTheWitnessesOfBefore() {
+  void witnessesAreKeptAcrossBriefPrimaryReturn() {
     scene.at(250).fails("eu", FailureKind.STARTING_UP);
     standbysAreCut(260);
     scene.at(16_000).answers("eu", primary("0/1000"));
@@ -392,7 +394,7 @@ class DiagnoserTest {
 
   /** They lost their stream ten minutes ago, for a reason of their own. */
   @Test
-  void aLinkThatIsBadForLongMakesNobodyAWitness() {
+  void longFlappingLinkDoesNotKeepOldWitnesses() {
     standbysAreCut(100);
     for (int second = 1; second <= 600; second += 5) {
       scene.at(second * 1000).fails("eu", FailureKind.TIMED_OUT);
@@ -404,9 +406,9 @@ class DiagnoserTest {
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
   }
 
-  /** The failover that promoted us saw ap stream from it; nobody had looked since. */
+  /** The failover to node us saw ap streaming from it, and no probe has run since. */
   @Test
-  void aNewPrimaryThatDiesBeforeAnybodyLooksAgainHasTheFollowersThatTheFailoverSaw() {
+  void repointedStandbyIsWitnessBeforeNextProbe() {
     scene.at(100).fails("eu", FailureKind.REFUSED);
     standbysAreCut(20_000);
     scene.at(30_000).streams("ap", "us").published("us");
@@ -414,11 +416,11 @@ class DiagnoserTest {
     scene.at(30_030).answers("ap", disconnectedStandby("0/1000"));
 
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
-    assertThat(diagnosis(scene).evidence()).endsWith("no longer heard by ap");
+    assertThat(diagnosis(scene).evidence()).endsWith("the failure is confirmed by ap");
   }
 
   @Test
-  void aWitnessIsNotForgottenWhileTheTroubleLasts() {
+  void witnessesAreKeptThroughoutOutage() {
     scene.at(100).fails("eu", FailureKind.REFUSED);
     for (long ms = 200; ms < 60_000; ms += 5_000) {
       scene.at(ms).fails("eu", FailureKind.REFUSED);
@@ -428,7 +430,7 @@ class DiagnoserTest {
   }
 
   @Test
-  void aStandbyThatWasCutSaysNothingByNotStreaming() {
+  void detachedStandbyIsNotWitness() {
     scene.at(250).fails("eu", FailureKind.REFUSED);
     scene.at(300).answers("us", cutStandby("0/1000")).answers("ap", cutStandby("0/1000"));
 
@@ -436,19 +438,19 @@ class DiagnoserTest {
   }
 
   @Test
-  void aConnectionClosedRightAfterAnAnswerProvesNothingYet() {
+  void resetShortlyAfterServerErrorIsOnlySuspected() {
     scene.at(250).fails("eu", FailureKind.CONNECTION_LOST).fails("eu", FailureKind.STARTING_UP);
     scene.at(5_000).fails("eu", FailureKind.STARTING_UP).at(5_100).fails("eu", FailureKind.RESET);
     standbysAreCut(5_499);
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("it has just answered, asking again");
+    assertThat(diagnosis(scene).evidence()).endsWith("it responded a moment ago, checking again");
 
     scene.at(5_501).fails("eu", FailureKind.RESET);
     assertThat(kind(scene)).as("beyond the silence limit").isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
-  void thatNothingListensIsProofRightAfterAnAnswerToo() {
+  void refusalShortlyAfterServerErrorIsDead() {
     scene.at(250).fails("eu", FailureKind.STARTING_UP).at(260).fails("eu", FailureKind.REFUSED);
     standbysAreCut(270);
 
@@ -457,7 +459,7 @@ class DiagnoserTest {
 
   /** A server in crash recovery on a busy host may take seconds to say so again. */
   @Test
-  void silenceRightAfterAnErrorProvesNothingYet() {
+  void timeoutShortlyAfterServerErrorIsOnlySuspected() {
     scene.at(250).fails("eu", FailureKind.CONNECTION_LOST).fails("eu", FailureKind.STARTING_UP);
     scene
         .at(2_000)
@@ -466,14 +468,15 @@ class DiagnoserTest {
         .fails("eu", FailureKind.TIMED_OUT);
     standbysAreCut(7_000);
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("it has just answered with an error");
+    assertThat(diagnosis(scene).evidence())
+        .endsWith("it returned an error a moment ago, so it may still be running");
 
     scene.at(7_001).fails("eu", FailureKind.TIMED_OUT);
     assertThat(kind(scene)).as("five seconds after the error").isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
-  void anAnswerFromBeforeItWasWellAgainIsForgotten() {
+  void serverErrorIsForgottenAfterRecovery() {
     scene.at(250).fails("eu", FailureKind.STARTING_UP).at(300).answers("eu", primary("0/1000"));
     scene.at(310).answers("us", standbyOf("eu", "0/1000")).answers("ap", standbyOf("eu", "0/1000"));
     scene.at(320).fails("eu", FailureKind.RESET);
@@ -483,18 +486,18 @@ class DiagnoserTest {
   }
 
   @Test
-  void aReceiverThatIsJustConnectingMayStillGetThrough() {
+  void suspectedWhileReceiverIsConnecting() {
     scene.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
     scene.at(260).answers("us", connectingStandby("0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
-    assertThat(diagnosis(scene).evidence()).endsWith("connecting to it: us");
+    assertThat(diagnosis(scene).evidence()).endsWith("standbys trying to reconnect: us");
 
     scene.at(262).answers("us", disconnectedStandby("0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_DEAD);
   }
 
   @Test
-  void aReceiverThatConnectsInVainIsNotWaitedForBeyondTheLimit() {
+  void connectingReceiverIsIgnoredAfterTimeout() {
     scene.at(250).fails("eu", FailureKind.REFUSED).answers("ap", disconnectedStandby("0/1000"));
     scene.at(749).answers("us", connectingStandby("0/1000"));
     assertThat(kind(scene)).isEqualTo(Kind.PRIMARY_SUSPECTED);
@@ -505,7 +508,7 @@ class DiagnoserTest {
 
   @ParameterizedTest(name = "clocks {0} h apart")
   @ValueSource(longs = {-1, 0, 1})
-  void noClockOfAnyMachineChangesWhatIsSaidOfASilentPrimary(long hours) {
+  void clockJumpsDoNotAffectDiagnosis(long hours) {
     Duration jump = Duration.ofHours(hours);
     Instant message = Instant.EPOCH.plus(jump);
     scene.at(0).answers("us", standbyOf("eu", Duration.ZERO, Instant.EPOCH));
@@ -529,7 +532,7 @@ class DiagnoserTest {
       value = FailureKind.class,
       names = {},
       mode = Mode.EXCLUDE)
-  void isNeverDeadWhileAStandbyThatAnswersStreams(FailureKind kind) {
+  void neverDeadWhileReachableStandbyStreams(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       scene.at(ms).fails("eu", kind).answers("us", disconnectedStandby("0/1000"));
       scene.answers("ap", standbyOf("eu", "0/1000", Duration.ofMinutes(1)));
@@ -542,7 +545,7 @@ class DiagnoserTest {
       value = FailureKind.class,
       names = {},
       mode = Mode.EXCLUDE)
-  void isNeverDeadWhenNoStandbyAnswers(FailureKind kind) {
+  void neverDeadWhenNoStandbyResponds(FailureKind kind) {
     for (long ms = 1; ms < 10_000; ms += 333) {
       scene.at(ms).fails("eu", kind).fails("us", kind).fails("ap", FailureKind.TIMED_OUT);
       assertThat(kind(scene)).as("after %s ms", ms).isNotEqualTo(Kind.PRIMARY_DEAD);
@@ -554,7 +557,7 @@ class DiagnoserTest {
       value = FailureKind.class,
       names = {},
       mode = Mode.EXCLUDE)
-  void isNeverDeadWhenNoStandbyAnsweredSince(FailureKind kind) {
+  void neverDeadWithoutStandbyResponseSinceFailure(FailureKind kind) {
     scene
         .at(100)
         .answers("us", disconnectedStandby("0/1000"))

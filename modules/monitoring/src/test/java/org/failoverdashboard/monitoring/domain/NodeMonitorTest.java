@@ -38,7 +38,7 @@ class NodeMonitorTest {
     "ERROR, ERROR",
     "TOO_MANY_CONNECTIONS, TOO_MANY_CONNECTIONS"
   })
-  void theEndOfAnOpenConnectionProvesNothing(FailureKind end, FailureKind told) {
+  void reportsLostConnectionAndReconnectsImmediately(FailureKind end, FailureKind told) {
     ends.add(end);
 
     watch();
@@ -47,7 +47,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void silenceIsAsOldAsTheQuestion() {
+  void timeoutIsDatedAtProbeStart() {
     ends.add(FailureKind.TIMED_OUT);
 
     watch();
@@ -56,7 +56,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void aServerThatClosesAFreshConnectionIsAskedOnceMore() {
+  void retriesOnceWhenNewConnectionIsReset() {
     connects.add(FailureKind.RESET);
     watch();
     assertThat(seen).startsWith("answered at 0");
@@ -68,7 +68,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void whoIsRefusedAsksAgainEverLessOften() {
+  void backsOffAfterRefusedConnections() {
     for (int i = 0; i < 8; i++) {
       connects.add(FailureKind.REFUSED);
     }
@@ -81,7 +81,7 @@ class NodeMonitorTest {
   }
 
   @Test
-  void aServerThatStartsIsAskedOftenButNotForEver() {
+  void startingServerGetsLimitedFastRetries() {
     connects.addAll(Collections.nCopies(5, FailureKind.REFUSED));
     connects.addAll(Collections.nCopies(101, FailureKind.STARTING_UP));
 
@@ -92,7 +92,7 @@ class NodeMonitorTest {
         .containsSequence("STARTING_UP at 5310", "answered at 5560");
   }
 
-  /** Until nothing is left to happen. */
+  /** Runs the monitor until the scripted failures are used up. */
   private void watch() {
     NodeMonitor monitor =
         new NodeMonitor(

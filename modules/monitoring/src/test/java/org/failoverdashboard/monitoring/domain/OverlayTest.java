@@ -41,7 +41,7 @@ class OverlayTest {
           START);
 
   @Test
-  void aLagIsAddedToWhatWasObservedAndOnlyThere() {
+  void addsLagOnlyToTargetNode() {
     ClusterView shown = over(SimulatedFault.LAG, new Place("orders", "n2", null, false));
 
     assertThat(at(shown, 2).state()).isEqualTo(NodeState.LAGGING);
@@ -53,7 +53,7 @@ class OverlayTest {
 
   @ParameterizedTest
   @EnumSource
-  void theDiagnosisThePrimaryAndTheTermStayAsObserved(SimulatedFault fault) {
+  void keepsObservedDiagnosisPrimaryAndTerm(SimulatedFault fault) {
     ClusterView shown = over(fault, new Place("orders", "n1", null, false));
 
     assertThat(shown.with(orders.nodes())).isEqualTo(orders);
@@ -62,7 +62,7 @@ class OverlayTest {
 
   @ParameterizedTest
   @EnumSource
-  void whatHappensForRealIsMarkedAndOtherwiseShownAsObserved(SimulatedFault fault) {
+  void injectedFaultIsOnlyLabeled(SimulatedFault fault) {
     NodeView shown = at(over(fault, new Place("orders", "n2", null, true)), 2);
 
     assertThat(shown.simulated()).isEqualTo(fault);
@@ -71,7 +71,7 @@ class OverlayTest {
   }
 
   @Test
-  void eachFaultLooksLikeItself() {
+  void mapsEachFaultToNodeState() {
     Place n2 = new Place("orders", "n2", null, false);
 
     assertThat(at(over(SimulatedFault.OUTAGE, n2), 2).state()).isEqualTo(NodeState.DOWN);
@@ -82,7 +82,7 @@ class OverlayTest {
   }
 
   @Test
-  void aLinkShowsWhereItIsReceived() {
+  void linkFaultIsShownOnReceiver() {
     ClusterView shown = over(SimulatedFault.OUTAGE, new Place("orders", "n1", "n3", false));
 
     assertThat(at(shown, 1)).isEqualTo(at(orders, 1));
@@ -90,7 +90,7 @@ class OverlayTest {
   }
 
   @Test
-  void anotherClusterIsNotTouched() {
+  void otherClustersAreUnchanged() {
     assertThat(over(SimulatedFault.OUTAGE, new Place("catalog", "n2", null, false)))
         .isEqualTo(orders);
   }

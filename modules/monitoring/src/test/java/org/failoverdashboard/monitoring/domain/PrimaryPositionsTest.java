@@ -11,20 +11,20 @@ class PrimaryPositionsTest {
   private final PrimaryPositions positions = new PrimaryPositions();
 
   @Test
-  void nothingIsKnownBeforeThePrimaryWasSeen() {
+  void lagIsUnknownBeforeFirstSample() {
     assertThat(positions.lagOf(new Lsn(1), Scene.nanos(0))).isEmpty();
     assertThat(positions.last()).isEmpty();
   }
 
   @Test
-  void anIdlePrimaryShowsNoLagHoweverLongItIsIdle() {
+  void idlePrimaryCausesNoLag() {
     record(100, 0);
 
     assertThat(lagAt(100, 3_600_000)).isEqualTo(Duration.ZERO);
   }
 
   @Test
-  void lagIsTheTimeSinceThePrimaryFirstWentFurther() {
+  void lagIsTimeSincePrimaryPassedReplayPosition() {
     record(100, 0);
     record(200, 1_000);
     record(300, 2_000);
@@ -36,7 +36,7 @@ class PrimaryPositionsTest {
   }
 
   @Test
-  void aPrimaryThatDoesNotMoveIsNotRecordedAgain() {
+  void ignoresPositionThatHasNotAdvanced() {
     record(100, 0);
     record(200, 1_000);
     record(200, 4_000);
@@ -47,7 +47,7 @@ class PrimaryPositionsTest {
   }
 
   @Test
-  void aStandbyThatHangsForHoursIsShownToLagByHours() {
+  void reportsLagOfManyHours() {
     long hours = Duration.ofHours(18).toMillis();
     for (long ms = 0; ms <= hours; ms += 250) {
       record(ms + 1, ms);
@@ -60,7 +60,7 @@ class PrimaryPositionsTest {
 
   /** A batch in the morning, and nothing until the evening. */
   @Test
-  void aPauseBetweenWritesHidesNoLag() {
+  void pauseBetweenWritesDoesNotHideLag() {
     long evening = Duration.ofHours(8).toMillis();
     for (long ms = 0; ms <= 90_000; ms += 250) {
       record(ms + 1, ms);
@@ -73,7 +73,7 @@ class PrimaryPositionsTest {
   }
 
   @Test
-  void whatIsForgottenCountsAsTheAgeOfTheOldestKept() {
+  void lagIsCappedAtAgeOfOldestSample() {
     for (int minute = 1; minute <= 10_000; minute++) {
       record(minute, minute * 60_000L);
     }
@@ -82,7 +82,7 @@ class PrimaryPositionsTest {
   }
 
   @Test
-  void anotherPrimaryStartsAnew() {
+  void clearDiscardsAllSamples() {
     record(100, 0);
     positions.clear();
 

@@ -23,8 +23,7 @@ class ReceiverTimeoutsTest {
   private final ReceiverTimeouts timeouts = new ReceiverTimeouts(standby, time);
 
   @Test
-  void whatPeopleSetIsPutBackAndTheReceiverKeepsTheShortOneUntilThePrimaryAnswers()
-      throws Exception {
+  void restoresSettingAtOnceAndReloadsWhenPrimaryResponds() throws Exception {
     standby.written = "30s";
 
     timeouts.observed(silent());
@@ -37,9 +36,9 @@ class ReceiverTimeoutsTest {
     assertThat(standby.read).isEqualTo("30s");
   }
 
-  /** It would end without asking: it has heard nothing for longer than the new timeout already. */
+  /** Otherwise the receiver would exit without requesting a keepalive. */
   @Test
-  void beforePostgres16TheSilenceUntilNowIsAdded() throws Exception {
+  void addsLastMessageAgeBeforePostgres16() throws Exception {
     Scene scene = Scene.healthy("eu", "us").at(1_900);
     standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
     timeouts.observed(silent(scene.answers("us", standby.says)));
@@ -48,9 +47,9 @@ class ReceiverTimeoutsTest {
     assertThat(standby.read).isEqualTo("8200000us");
   }
 
-  /** The reload is on its way for as long as three looks. */
+  /** The reload arrives three round trips later. */
   @Test
-  void fromAfarTheWayThereIsAddedAsWell() throws Exception {
+  void addsNetworkDelayForDistantStandby() throws Exception {
     Scene scene = Scene.healthy("eu", "us").at(1_900);
     standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 150_020);
     standby.away = Duration.ofMillis(200);
@@ -61,7 +60,7 @@ class ReceiverTimeoutsTest {
   }
 
   @Test
-  void theEndOfTheReceiverIsSeenWithinMilliseconds() throws Exception {
+  void detectsReceiverExitWithinMilliseconds() throws Exception {
     ClusterObservations silent = silent();
     long asked = time.nanoTime();
     standby.says = standbyOf("eu", "0/1000", Duration.ofSeconds(7), 180_000);
@@ -74,7 +73,7 @@ class ReceiverTimeoutsTest {
   }
 
   @Test
-  void theRestOfAnObserverThatDiedIsNotTakenForWhatPeopleSet() throws Exception {
+  void removesValueLeftByStoppedInstance() throws Exception {
     standby.written = "3500000us";
 
     timeouts.observed(silent());
@@ -83,9 +82,9 @@ class ReceiverTimeoutsTest {
     assertThat(standby.written).isNull();
   }
 
-  /** It knows alone what people set there. */
+  /** Only the other instance knows the original value. */
   @Test
-  void whatAnotherObserverPutsBackStays() throws Exception {
+  void keepsValueRestoredByAnotherInstance() throws Exception {
     standby.written = "1000000us";
     standby.putBack = "5min";
 
@@ -96,7 +95,7 @@ class ReceiverTimeoutsTest {
   }
 
   @Test
-  void whatCouldNotBePutBackIsOnceThePrimaryAnswers() throws Exception {
+  void retriesFailedRestoreWhenPrimaryResponds() throws Exception {
     standby.written = "30s";
     standby.goneAfterReload = true;
 
@@ -113,7 +112,7 @@ class ReceiverTimeoutsTest {
   }
 
   @Test
-  void nothingIsWrittenWhereOthersAct() throws Exception {
+  void changesNothingInExternallyManagedCluster() throws Exception {
     ClusterId cluster = silent().cluster().id();
 
     timeouts.leaveAlone(cluster, true);
@@ -147,7 +146,7 @@ class ReceiverTimeoutsTest {
     private @Nullable String written;
     private @Nullable String read;
 
-    /** By another observer, as soon as somebody looks. */
+    /** The value that another instance restores at the next probe. */
     private @Nullable String putBack;
 
     private boolean gone;

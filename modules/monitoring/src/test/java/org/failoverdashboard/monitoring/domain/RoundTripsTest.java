@@ -16,7 +16,7 @@ final class RoundTripsTest {
   private final RoundTrips roundTrips = new RoundTrips();
 
   @Test
-  void theLargestOfAFewIsRememberedForAWhile() {
+  void usesLargestOfFewSamplesUntilItExpires() {
     assertThat(toUsAt(0)).isEmpty();
 
     learn(0, Duration.ofMillis(80));
@@ -28,7 +28,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void whatOneOfTenExceedsIsNotTheUsualWay() {
+  void ignoresOutlierAboveNinetiethPercentile() {
     learn(0, Duration.ofMillis(900));
     for (int i = 1; i < 10; i++) {
       learn(i * 500, Duration.ofMillis(i));
@@ -38,7 +38,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void aLinkThatHasJustBecomeSlowIsSlow() {
+  void latestSlowSampleCountsImmediately() {
     for (int i = 0; i < 50; i++) {
       learn(i * 250, Duration.ofMillis(1));
     }
@@ -48,7 +48,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void anAnswerCountsOnceHoweverOftenItIsLookedAt() {
+  void countsEachResponseOnce() {
     learn(0, Duration.ofMillis(900));
     for (int i = 1; i < 10; i++) {
       roundTrips.learn(scene.seen());
@@ -61,7 +61,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void afterALongSilenceTheNextAnswerCounts() {
+  void usesNewSampleAfterLongGap() {
     for (int i = 0; i < 200; i++) {
       learn(i, Duration.ofMillis(5));
     }
@@ -71,7 +71,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void oneThatCatchesUpTellsHowFarItIsBehind() {
+  void ignoresStandbyThatIsCatchingUp() {
     Sender streaming = Servers.sender("us", "async", Duration.ofSeconds(3));
     scene.at(0).answers("eu", primary("0/1000", catchingUp(streaming)));
     roundTrips.learn(scene.seen());
@@ -80,7 +80,7 @@ final class RoundTripsTest {
   }
 
   @Test
-  void anotherPrimaryIsAnotherWay() {
+  void keepsSamplesPerPrimary() {
     learn(0, Duration.ofMillis(80));
 
     assertThat(
@@ -90,7 +90,7 @@ final class RoundTripsTest {
 
   /** The silence limit is half a second. */
   @Test
-  void aSilenceIsBorneLongerTheLongerTheWayAndASecondWhereThatIsNotKnown() {
+  void timeoutGrowsWithRoundTripAndDefaultsToOneSecond() {
     assertThat(patienceOfUs()).isEqualTo(Duration.ofMillis(1_000));
 
     learn(0, Duration.ofMillis(20));

@@ -26,7 +26,7 @@ class SimulationCheckTest {
   private final FixedInventory inventory = new FixedInventory(Scene.cluster("n1", "n2"));
 
   @Test
-  void everythingThatIsWrongIsToldAtOnce() {
+  void reportsAllViolationsTogether() {
     assertThatThrownBy(() -> read(new SimulationForm("flood", "the moon", null, 0L, " ")))
         .asInstanceOf(type(InvalidInputException.class))
         .extracting(wrong -> wrong.violations().stream().map(Violation::field).toList())
@@ -34,14 +34,14 @@ class SimulationCheckTest {
   }
 
   @Test
-  void aReasonThatCannotBeStoredIsRefused() {
+  void rejectsControlCharactersInReason() {
     assertThatThrownBy(
             () -> read(new SimulationForm("outage", "node:orders/n1", null, 60L, "a\u0000b")))
         .hasMessageContaining("control characters");
   }
 
   @Test
-  void aLagHasASizeAndNothingElseHas() {
+  void onlyLagFaultRequiresLagValue() {
     assertThat(read("lag", "node:orders/n1", 2_000L).lag()).isEqualTo(Duration.ofSeconds(2));
     assertThat(read("outage", "node:orders/n1", 2_000L).lag()).isZero();
     assertThatThrownBy(() -> read("lag", "node:orders/n1", null)).hasMessageContaining("lag_ms");
@@ -50,7 +50,7 @@ class SimulationCheckTest {
   }
 
   @Test
-  void aRegionMeansAllThatStandsThere() {
+  void regionTargetCoversItsNodes() {
     Wanted wanted = read("silence", "region:region-n1", null);
 
     assertThat(wanted.fault()).isEqualTo(SimulatedFault.SILENCE);
@@ -58,27 +58,27 @@ class SimulationCheckTest {
   }
 
   @Test
-  void aLinkIsBetweenTwoNodes() {
+  void linkTargetCoversTwoNodes() {
     assertThat(read("partition", "link:orders/n1/n2", null).places())
         .containsExactly(new Place("orders", "n1", "n2", false));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "node:catalog/n1, there is no catalog",
-    "node:orders/n9, orders has no n9",
-    "link:orders/n1/n9, orders has no n9",
+    "node:catalog/n1, unknown cluster: catalog",
+    "node:orders/n9, orders has no node n9",
+    "link:orders/n1/n9, orders has no node n9",
     "link:orders/n1/n1, two nodes",
-    "region:nowhere, there is no nowhere",
+    "region:nowhere, unknown region: nowhere",
     "node:orders, must be a node"
   })
-  void aTargetThatIsNotThereIsNamed(String target, String said) {
+  void rejectsInvalidTargetWithReason(String target, String said) {
     assertThatThrownBy(() -> read("outage", target, null)).hasMessageContaining(said);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"node:orders/n1", "link:orders/n1/n2", "region:eu-west-1"})
-  void aTargetIsReadAsItIsWritten(String word) {
+  void targetTextRoundTrips(String word) {
     assertThat(SimulationTarget.of(word).orElseThrow().word()).isEqualTo(word);
   }
 

@@ -22,7 +22,7 @@ import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.junit.jupiter.api.Test;
 
-/** A primary that answers, and whose writes may not come through. Limit 3 s, tried every 5 s. */
+/** Tests the detection of stalled writes, with a stall limit of 3 s and a test write every 5 s. */
 class StallsTest {
   private static final WriteCheck.Result ON_DISK = new WriteCheck.Stuck("IO/WALSync");
   private static final WriteCheck.Result ON_STANDBYS =
@@ -32,7 +32,7 @@ class StallsTest {
   private final Scene scene = Scene.healthy("eu", "us", "ap");
 
   @Test
-  void commitsThatLackStandbysForTheLimitAreStalled() {
+  void commitsStallWhenStandbysAreMissingForLimit() {
     scene.at(100).answers("eu", lacking());
     scene.at(3_099).answers("eu", lacking());
     assertThat(kind()).isNotEqualTo(Kind.COMMITS_STALLED);
@@ -42,12 +42,13 @@ class StallsTest {
     assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
     assertThat(diagnosis().evidence())
         .isEqualTo(
-            "commits on eu wait for 1 of us, ap, and are not confirmed; connected as such: none");
+            "commits on eu are blocked waiting for 1 of us, ap; synchronous standbys"
+                + " connected: none");
   }
 
-  /** It would count for five minutes. */
+  /** Otherwise the failure would count for five minutes. */
   @Test
-  void whatWasRefusedIsTriedAgainSoon() {
+  void rejectedWriteIsRetriedSoon() {
     Policy seldom = Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000);
     answered(10_000).checked("eu", DONE);
     assertThat(WriteProbe.pause(seldom, scene.seen())).isEqualTo(Duration.ofMinutes(5));
@@ -59,7 +60,7 @@ class StallsTest {
 
   /** A standby asks for WAL only when its replay has come to the end of what it has. */
   @Test
-  void whatKeepsAStandbyFromStreamingIsSaid() {
+  void evidenceExplainsWhyStandbyIsNotStreaming() {
     Recovery held = new Recovery(true, new Lsn(1), "sessions of clients hold its replay up");
     ServerState standby = recovering(disconnectedStandby("0/1000"), held);
     scene.at(100).answers("eu", lacking()).answers("us", standby);
@@ -70,11 +71,12 @@ class StallsTest {
 
     scene.answers("us", primary("0/2000"));
     assertThat(kind()).isEqualTo(Kind.TWO_PRIMARIES);
-    assertThat(diagnosis().evidence()).contains("take writes: eu, us; commits on eu wait for 1");
+    assertThat(diagnosis().evidence())
+        .contains("accept writes: eu, us; commits on eu are blocked waiting for 1");
   }
 
   @Test
-  void aStandbyThatComesBackEndsTheWait() {
+  void returningStandbyResetsStallTimer() {
     scene.at(100).answers("eu", lacking());
     scene.at(2_000).answers("eu", confirmed());
     scene.at(3_200).answers("eu", lacking());
@@ -83,7 +85,7 @@ class StallsTest {
   }
 
   @Test
-  void aReceiverThatDoesNotCountDoesNotHelp() {
+  void nonSynchronousReceiversDoNotPreventStall() {
     ServerState state =
         synchronousPrimary(
             "0/1000",
@@ -96,24 +98,24 @@ class StallsTest {
   }
 
   @Test
-  void fewerThanAskedForAreTooFew() {
+  void commitsStallBelowRequiredStandbyCount() {
     ServerState state =
         synchronousPrimary("0/1000", "ANY 2 (us, ap)", sender("us", "quorum", null));
     scene.at(100).answers("eu", state).at(3_100).answers("eu", state);
 
     assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
-    assertThat(diagnosis().evidence()).endsWith("connected as such: us");
+    assertThat(diagnosis().evidence()).endsWith("synchronous standbys connected: us");
   }
 
   @Test
-  void commitsThatWaitForNobodyAreNeverStalledByStandbys() {
+  void asynchronousCommitsNeverStallOnStandbys() {
     scene.at(100).answers("eu", primary("0/1000")).at(9_000).answers("eu", primary("0/1000"));
 
     assertThat(kind()).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void aWriteThatOnlyStandbysHoldUpIsACommitThatWaits() {
+  void writeWaitingForStandbysIsCommitStall() {
     answered(10_000).checked("eu", new WriteCheck.Unconfirmed());
     assertThat(kind()).isEqualTo(Kind.COMMITS_STALLED);
 
@@ -122,17 +124,18 @@ class StallsTest {
   }
 
   @Test
-  void aWriteThatTheServerItselfHoldsUpIsStalled() {
+  void writeWaitingForDiskIsWriteStall() {
     answered(10_000).checked("eu", ON_DISK);
 
     assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
     assertThat(diagnosis().evidence())
         .isEqualTo(
-            "eu answers, but a write has not ended for more than 3 s: it waits for IO/WALSync");
+            "eu responds, but a test write has been stuck for more than 3 s, waiting"
+                + " for IO/WALSync");
   }
 
   @Test
-  void aRefusedWriteIsStalledToo() {
+  void rejectedWriteIsWriteStall() {
     answered(10_000).checked("eu", new WriteCheck.Refused("53100", "no space left on device"));
 
     assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
@@ -140,37 +143,37 @@ class StallsTest {
   }
 
   @Test
-  void aPrimaryWithoutRoomForDataIsStalledAsWell() {
+  void fullDiskIsWriteStall() {
     answered(10_000).checked("eu", new WriteCheck.NoRoom("No space left on device"));
 
     assertThat(kind()).isEqualTo(Kind.WRITES_STALLED);
     assertThat(diagnosis().evidence())
-        .startsWith("eu answers, but has no room for new data: No space left on device; make room");
+        .startsWith("eu responds but is out of disk space: No space left on device; free space");
   }
 
   @Test
-  void aWriteThatComesThroughEndsIt() {
+  void successfulWriteEndsStall() {
     answered(10_000).checked("eu", ON_DISK).checked("eu", DONE);
 
     assertThat(kind()).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void anOldCheckIsNotBelieved() {
+  void ignoresExpiredWriteCheck() {
     answered(10_000).checked("eu", ON_DISK);
     assertThat(answeredKind(26_000)).isEqualTo(Kind.WRITES_STALLED);
     assertThat(answeredKind(26_001)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void norIsOneFromBeforeTheServerFailed() {
+  void ignoresWriteCheckFromBeforeOutage() {
     answered(10_000).checked("eu", ON_DISK).at(10_100).fails("eu", FailureKind.STARTING_UP);
 
     assertThat(answeredKind(10_200)).isEqualTo(Kind.HEALTHY);
   }
 
   @Test
-  void norOneThatThePolicyNoLongerWants() {
+  void ignoresWriteCheckWhenWriteProbeIsDisabled() {
     answered(10_000).checked("eu", ON_DISK);
 
     scene.policy(withoutWriteProbe());
@@ -178,9 +181,9 @@ class StallsTest {
     assertThat(kind()).isEqualTo(Kind.HEALTHY);
   }
 
-  /** Without the way there and back, which a probe takes as well. */
+  /** The commit time excludes the network round trip. */
   @Test
-  void howLongACommitTakesIsKnownUntilTheCheckIsOld() {
+  void commitTimeIsKnownUntilCheckExpires() {
     answered(10_000);
     assertThat(commitTime()).isEmpty();
     Duration way = scene.seen("eu").current().orElseThrow().roundTrip();
@@ -194,9 +197,9 @@ class StallsTest {
     assertThat(commitTime()).isEmpty();
   }
 
-  /** Else one slow write would stand for all of the next five minutes. */
+  /** Otherwise one slow write would be reported for five minutes. */
   @Test
-  void aSlowCommitIsForgottenBeforeTheNextRareCheck() {
+  void slowCommitExpiresBeforeNextInfrequentCheck() {
     scene.policy(Policy.FASTEST.with(PolicyField.WRITE_PROBE_INTERVAL_MS, 300_000));
     answered(10_000).checked("eu", new WriteCheck.Accepted(Duration.ofMillis(600)));
 
@@ -211,7 +214,7 @@ class StallsTest {
   }
 
   @Test
-  void thePrimaryIsStillShownAsOneWithWhatIsWrong() {
+  void stalledPrimaryKeepsStateAndShowsCause() {
     answered(10_000).checked("eu", ON_DISK);
 
     var view =

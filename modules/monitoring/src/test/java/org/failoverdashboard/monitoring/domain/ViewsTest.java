@@ -26,7 +26,7 @@ class ViewsTest {
   private final PrimaryPositions positions = new PrimaryPositions();
 
   @Test
-  void showsAPrimaryAndItsStandby() {
+  void showsPrimaryAndStreamingStandby() {
     scene.answers("eu", primary("0/1000", sender("us", "quorum", null)));
 
     assertThat(view("eu").state()).isEqualTo(NodeState.PRIMARY);
@@ -38,7 +38,7 @@ class ViewsTest {
   }
 
   @Test
-  void lagIsInBytesAndInTime() {
+  void showsLagInBytesAndTime() {
     positions.record(Lsn.parse("0/1000"), Scene.nanos(0));
     positions.record(Lsn.parse("0/1800"), Scene.nanos(100));
     scene.at(400).answers("us", standbyOf("eu", "0/1000"));
@@ -49,7 +49,7 @@ class ViewsTest {
   }
 
   @Test
-  void aStandbyThatReplaysTooLateIsLagging() {
+  void standbyBeyondLagWarningIsLagging() {
     positions.record(Lsn.parse("0/2000"), Scene.nanos(0));
     scene.at(10_001).answers("us", standbyOf("eu", "0/1000"));
 
@@ -57,7 +57,7 @@ class ViewsTest {
   }
 
   @Test
-  void aStandbyWithoutAReceiverIsDisconnectedThoughItReplayedAll() {
+  void caughtUpStandbyWithoutReceiverIsDisconnected() {
     positions.record(Lsn.parse("0/1000"), Scene.nanos(0));
     scene.at(100).answers("us", disconnectedStandby("0/1000"));
 
@@ -65,7 +65,7 @@ class ViewsTest {
   }
 
   @Test
-  void aReadOnlyPrimaryIsFencedAndOneThatTakesWritesUnpublishedIsNot() {
+  void readOnlyPrimaryIsFencedAndUnpublishedWriterIsStray() {
     scene.answers("eu", readOnlyPrimary("0/1000"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
@@ -80,9 +80,9 @@ class ViewsTest {
     assertThat(view("eu").state()).isEqualTo(NodeState.STRAY);
   }
 
-  /** They may turn read-only off, and are acknowledged; a switchover's primary has no sessions. */
+  /** Exempt sessions can disable read-only mode and commit. A quiesced primary has no sessions. */
   @Test
-  void aFenceThatDoesNotHoldEverybodyIsShownAsNone() {
+  void fenceWithExemptionsIsShownAsStray() {
     scene.answers("eu", exempting(readOnlyPrimary("0/1000"), "DATABASE app"));
     assertThat(view("eu").state()).isEqualTo(NodeState.FENCED);
 
@@ -90,11 +90,13 @@ class ViewsTest {
 
     assertThat(view("eu").state()).isEqualTo(NodeState.STRAY);
     assertThat(view("eu").detail())
-        .isEqualTo("read-only, and these wait for no standby there: DATABASE app");
+        .isEqualTo(
+            "read-only by default, but not fully fenced; exempt from synchronous commit:"
+                + " DATABASE app");
   }
 
   @Test
-  void aPrimaryIsShownAsOneBeforeAnyIsPublished() {
+  void writerIsShownAsPrimaryWhenNoneIsPublished() {
     scene.unpublished();
 
     assertThat(view("eu").state()).isEqualTo(NodeState.PRIMARY);
@@ -117,7 +119,7 @@ class ViewsTest {
     "TIMED_OUT, STALE",
     "UNROUTABLE, STALE"
   })
-  void showsHowAStandbyFails(FailureKind kind, NodeState state) {
+  void mapsFailureKindToNodeState(FailureKind kind, NodeState state) {
     scene.at(100).fails("us", kind);
 
     assertThat(view("us").state()).isEqualTo(state);
@@ -127,7 +129,7 @@ class ViewsTest {
   }
 
   @Test
-  void aSilentNodeIsDownAfterTheSilenceLimit() {
+  void unresponsiveNodeIsDownAfterTimeout() {
     scene.at(100).fails("us", FailureKind.TIMED_OUT).at(599);
     assertThat(view("us").state()).isEqualTo(NodeState.STALE);
 
@@ -136,7 +138,7 @@ class ViewsTest {
   }
 
   @Test
-  void aPrimaryThatStandbysStillHearIsUnreachable() {
+  void primaryIsUnreachableWhileStandbyStreams() {
     scene.at(100).fails("eu", FailureKind.REFUSED);
 
     assertThat(view("eu").state()).isEqualTo(NodeState.UNREACHABLE);
@@ -146,7 +148,7 @@ class ViewsTest {
   }
 
   @Test
-  void unknownMaintenanceAndStaleAreStatesOfTheirOwn() {
+  void showsUnknownStaleAndMaintenanceStates() {
     assertThat(
             Views.view(
                     Scene.of("eu").seen(),
@@ -166,7 +168,7 @@ class ViewsTest {
   }
 
   @Test
-  void sinceStaysWhileTheStateLasts() {
+  void sinceChangesOnlyWithState() {
     NodeView first = view("us");
     scene.at(1_000).answers("us", standbyOf("eu", "0/2000"));
     NodeView second = view("us", first);

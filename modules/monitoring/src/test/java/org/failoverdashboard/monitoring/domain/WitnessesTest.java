@@ -22,7 +22,7 @@ class WitnessesTest {
   private final Scene scene = Scene.healthy("eu", "us", "ap");
 
   @Test
-  void quietStandbysOfASilentPrimaryAreWorthAsking() {
+  void requestsKeepaliveFromIdleStandbysOfUnresponsivePrimary() {
     primaryFallsSilent();
     scene.at(500).answers("us", standbyOf("eu", "0/1000", Duration.ofMillis(500)));
     scene.answers("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
@@ -31,7 +31,7 @@ class WitnessesTest {
   }
 
   @Test
-  void nobodyIsAskedWhileThePrimaryAnswers() {
+  void noKeepaliveWhilePrimaryResponds() {
     scene.at(500).answers("eu", primary("0/1000"));
     scene.answers("us", standbyOf("eu", "0/1000", LONG));
 
@@ -39,7 +39,7 @@ class WitnessesTest {
   }
 
   @Test
-  void nobodyIsAskedAboutAPrimaryThatAnswersWithAnError() {
+  void noKeepaliveWhenPrimaryReturnsError() {
     scene.at(500).fails("eu", FailureKind.TOO_MANY_CONNECTIONS);
     scene.answers("us", standbyOf("eu", "0/1000", LONG));
 
@@ -47,7 +47,7 @@ class WitnessesTest {
   }
 
   @Test
-  void aStandbyThatDoesNotStreamHasAnsweredAlready() {
+  void noKeepaliveFromDisconnectedStandby() {
     primaryFallsSilent();
     scene.at(5_000).answers("us", disconnectedStandby("0/1000"));
     scene.answers("ap", standbyOf("eu", "0/1000", LONG));
@@ -56,7 +56,7 @@ class WitnessesTest {
   }
 
   @Test
-  void whoStillSeemsToStreamFromAClosedPrimaryIsLookedAtBeforeItIsAsked() {
+  void probesStandbyBeforeKeepaliveWhenPrimaryStopped() {
     scene.at(500).fails("eu", FailureKind.REFUSED);
     assertThat(worthAsking()).isEmpty();
 
@@ -65,7 +65,7 @@ class WitnessesTest {
   }
 
   @Test
-  void aPausedClusterIsLeftAlone() {
+  void noKeepaliveInPausedCluster() {
     primaryFallsSilent();
     scene.at(5_000).answers("us", standbyOf("eu", "0/1000", LONG)).paused();
 
@@ -73,16 +73,16 @@ class WitnessesTest {
   }
 
   @Test
-  void soIsANodeInMaintenance() {
+  void noKeepaliveFromNodeInMaintenance() {
     primaryFallsSilent();
     scene.at(5_000).answers("us", standbyOf("eu", "0/1000", LONG)).inMaintenance("us");
 
     assertThat(worthAsking()).doesNotContain("us");
   }
 
-  /** Its {@code primary_conninfo} names the host otherwise than the inventory. */
+  /** Its {@code primary_conninfo} uses a different host name than the inventory. */
   @Test
-  void whoStreamsFromAnotherStandbyBearsNoWitness() {
+  void cascadingStandbyIsNotWitness() {
     ServerState cascaded = standbyOf("the host of us", "0/1000");
     scene.at(100).answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
     scene.answers("ap", cascaded);
@@ -91,9 +91,9 @@ class WitnessesTest {
     assertThat(witnesses()).containsExactly("us");
   }
 
-  /** As where the link to the region of both is cut, in which the primary goes on. */
+  /** For example, their region is partitioned while the primary keeps running. */
   @Test
-  void norDoesItWhereThatOneIsLostTogetherWithThePrimary() {
+  void cascadingStandbyIsNotWitnessWhenUpstreamFailsWithPrimary() {
     scene.at(100).answers("us", sending(standbyOf("eu", "0/1000"), sender("ap", "async", null)));
     scene.answers("ap", standbyOf("the host of us", "0/1000"));
     scene.at(200).answers("eu", primary("0/1000", sender("unknown", "async", null)));
@@ -103,9 +103,9 @@ class WitnessesTest {
     assertThat(witnesses()).isEmpty();
   }
 
-  /** Each server of Debian's calls itself 15/main. */
+  /** On Debian, every server is named 15/main. */
   @Test
-  void whoStreamsFromAnotherStandbyUnderTheSameNameBearsNoWitnessEither() {
+  void cascadingStandbyWithSharedNameIsNotWitness() {
     String name = "15/main";
     ServerState cascaded = reporting(name, standbyOf("the host of us", "0/1000"));
     scene.at(100).answers("ap", cascaded);
@@ -121,7 +121,7 @@ class WitnessesTest {
   }
 
   @Test
-  void whomThePrimaryDidNotListStreamsFromAnother() {
+  void standbyNotListedByPrimaryIsNotWitness() {
     scene.at(100).answers("ap", standbyOf("somewhere", "0/1000"));
     scene.at(200).answers("eu", primary("0/1000", sender("us", "async", null)));
     scene.at(300).answers("ap", standbyOf("somewhere", "0/1000"));
@@ -130,9 +130,9 @@ class WitnessesTest {
     assertThat(witnesses()).containsExactly("us");
   }
 
-  /** It may be there under a name that it does not tell, or have come since. */
+  /** It may be listed under an unknown name, or may have connected since. */
   @Test
-  void whomThePrimaryMayHaveListedIsAskedAllTheSame() {
+  void standbyThatMayStreamFromPrimaryIsWitness() {
     scene.at(100).answers("ap", standbyOf("somewhere", "0/1000"));
     scene.at(200).answers("eu", primary("0/1000", sender("unknown", "async", null)));
     scene.at(300).answers("ap", standbyOf("somewhere", "0/1000"));

@@ -32,9 +32,9 @@ class WriteProbeTest implements WriteProbe.Connection {
   private final List<Result> told = new ArrayList<>();
   private int dropped;
 
-  /** The policy may have a primary replaced that refuses writes. */
+  /** A reported rejection can cause a failover, depending on the policy. */
   @Test
-  void oneRefusedWriteIsNoTrouble() {
+  void reportsRejectedWriteOnlyAfterRetry() {
     probe(CANCELLED, DONE);
     assertThat(told).containsExactly(DONE);
 
@@ -44,7 +44,7 @@ class WriteProbeTest implements WriteProbe.Connection {
   }
 
   @Test
-  void aFullDiskIsToldOnceItWasSeenTwice() {
+  void reportsFullDiskOnlyWhenSeenTwice() {
     rooms.addAll(List.of(Optional.of(FULL), Optional.of(DONE)));
     probe(DONE);
     assertThat(told).containsExactly(DONE);
@@ -58,19 +58,19 @@ class WriteProbeTest implements WriteProbe.Connection {
     assertThat(rooms).isEmpty();
   }
 
-  /** Such as a limit to temporary files, or a statement that somebody ended. */
+  /** For example, a temporary file limit or a canceled statement. */
   @ParameterizedTest
   @ValueSource(strings = {"42501", "53400", "57014"})
-  void whatSaysNothingOfTheDiskIsNoTrouble(String sqlState) {
+  void ignoresSpaceCheckErrorsOtherThanDiskFull(String sqlState) {
     Result other = new WriteCheck.Refused(sqlState, "no");
     rooms.addAll(List.of(Optional.of(other), Optional.of(other)));
     probe(DONE);
     assertThat(told).containsExactly(DONE);
   }
 
-  /** The write before it came through, and the session is left to the server. */
+  /** The test write succeeded, so no stall is reported. */
   @Test
-  void aDiskThatHangsIsLeftAlone() {
+  void dropsConnectionWhenSpaceCheckHangs() {
     rooms.add(Optional.empty());
     probe(DONE);
     assertThat(told).containsExactly(DONE);

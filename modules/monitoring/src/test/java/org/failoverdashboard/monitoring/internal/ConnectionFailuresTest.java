@@ -44,22 +44,22 @@ class ConnectionFailuresTest {
     "08004, server rejected the connection, NOT_POSTGRESQL",
     "08006, an I/O error occurred, RESET"
   })
-  void readsTheSqlState(String state, String message, FailureKind kind) {
+  void classifiesBySqlState(String state, String message, FailureKind kind) {
     assertThat(kind(new SQLException(message, state))).isEqualTo(kind);
   }
 
   @Test
-  void anErrorWithoutSqlStateIsAnError() {
+  void missingSqlStateIsGenericError() {
     assertThat(kind(new SQLException("?"))).isEqualTo(FailureKind.ERROR);
   }
 
-  /** The driver's own words for all of them: "The connection attempt failed." */
+  /** The driver's message is the same for most network errors. */
   @Test
-  void saysWhatTheNetworkDidAndWhatTheServerSaid() {
+  void replacesNetworkMessageAndKeepsServerMessage() {
     SQLException silent =
         new SQLException(
             "An I/O error occurred.", "08006", new SocketTimeoutException("Read timed out"));
-    assertThat(ConnectionFailures.of(silent).detail()).isEqualTo("gives no answer");
+    assertThat(ConnectionFailures.of(silent).detail()).isEqualTo("is not responding");
     assertThat(ConnectionFailures.of(new SQLException("FATAL: sorry\nmore", "53300")).detail())
         .isEqualTo("FATAL: sorry");
   }
@@ -79,7 +79,7 @@ class ConnectionFailuresTest {
 
   @ParameterizedTest
   @MethodSource("sockets")
-  void readsTheSocketBeforeTheSqlState(IOException cause, FailureKind kind) {
+  void socketErrorTakesPrecedenceOverSqlState(IOException cause, FailureKind kind) {
     assertThat(kind(new SQLException("The connection attempt failed.", "08001", cause)))
         .isEqualTo(kind);
     assertThat(kind(new SQLException("failed", "08001", new IOException(cause))))
@@ -95,9 +95,9 @@ class ConnectionFailuresTest {
         new KeyStoreException("no certificate in it"));
   }
 
-  /** It was not even asked: that is no sign of life, whatever the SQLSTATE. */
+  /** No login was attempted, so the SQLSTATE says nothing about the server. */
   @Test
-  void aPasswordThatCannotBeHadSaysNothingOfTheServer() {
+  void missingPasswordIsInconclusive() {
     MissingSecretException missing = new MissingSecretException("the file x cannot be read");
     SQLException failure = new SQLException(missing.getMessage(), "28000", missing);
 
@@ -109,22 +109,22 @@ class ConnectionFailuresTest {
   /** All of them have the SQLSTATE of a broken connection. */
   @ParameterizedTest
   @MethodSource("doubts")
-  void whoShowsNoCertificateThatCountsIsNotDead(Exception cause) {
+  void tlsErrorIsUntrustedNotDead(Exception cause) {
     SQLException failure = new SQLException("SSL error: no", "08006", cause);
 
     assertThat(kind(failure)).isEqualTo(FailureKind.UNTRUSTED);
     assertThat(ConnectionFailures.of(failure).detail())
-        .isEqualTo("shows no certificate that counts: SSL error: no");
+        .isEqualTo("has no trusted TLS certificate: SSL error: no");
   }
 
   @Test
-  void aCertificateOfAnotherHostIsNoneWhateverTheLanguage() {
+  void hostNameMismatchIsRecognizedInAnyLanguage() {
     assertThat(kind(new SQLException("Der Name ... PgjdbcHostnameVerifier", "08006")))
         .isEqualTo(FailureKind.UNTRUSTED);
   }
 
   @Test
-  void aServerThatDiesInTheMiddleOfAHandshakeIsGone() {
+  void connectionClosedDuringHandshakeIsReset() {
     SSLException ended = new SSLHandshakeException("Remote host terminated the handshake");
     ended.initCause(new EOFException());
 
@@ -132,7 +132,7 @@ class ConnectionFailuresTest {
   }
 
   @Test
-  void tellsPeopleTheFirstLineOnly() {
+  void detailContainsOnlyFirstLine() {
     SQLException failure = new SQLException("FATAL: no\n  Detail: more", "28000");
 
     assertThat(ConnectionFailures.of(failure).detail()).isEqualTo("FATAL: no");

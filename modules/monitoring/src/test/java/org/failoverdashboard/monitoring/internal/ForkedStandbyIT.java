@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real standby that somebody promoted, wrote on, and made a standby again. */
+/** Tests a real standby that was promoted, written to and then made a standby again. */
 @Tag("slow")
 class ForkedStandbyIT {
   @Test
-  void whereItsHistoryPartsFromThePrimarysIsShown(@TempDir Path directory) throws IOException {
+  void showsWhereStandbyDivergedFromPrimary(@TempDir Path directory) throws IOException {
     try (WatchedLab watched = new WatchedLab(directory, true)) {
       LabNode forked = watched.lab.nodes().get(2);
       watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
@@ -34,13 +34,13 @@ class ForkedStandbyIT {
       Files.createFile(forked.server().dataDirectory().resolve("standby.signal"));
       forked.server().start();
 
-      watched.await(_ -> watched.view(forked).detail().contains("its history parts"));
+      watched.await(_ -> watched.view(forked).detail().contains("it diverged"));
       assertThat(watched.view(forked).state()).isEqualTo(NodeState.DISCONNECTED);
       assertThat(watched.view(forked).detail())
-          .matches("receives no WAL: its history parts from the primary's on timeline 1 at 0/.+");
+          .matches("receives no WAL: it diverged from the primary on timeline 1 at 0/.+");
       assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.DEGRADED);
       watched.pause(Duration.ofSeconds(1));
-      assertThat(watched.view(watched.primary()).detail()).isEqualTo("takes writes");
+      assertThat(watched.view(watched.primary()).detail()).isEqualTo("accepts writes");
     }
   }
 }

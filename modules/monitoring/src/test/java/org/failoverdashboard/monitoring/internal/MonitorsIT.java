@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is said of a real cluster, well and in trouble. */
+/** Tests the diagnosis of a real cluster, both healthy and failing. */
 @TestInstance(Lifecycle.PER_CLASS)
 class MonitorsIT {
   private WatchedLab watched;
@@ -49,7 +49,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aHealthyClusterStreamsWithoutLag() {
+  void healthyClusterStreamsWithoutLag() {
     watched.execute(watched.primary(), "select pg_logical_emit_message(true, 'test', 'written')");
     watched.await(view -> view.nodes().stream().allMatch(MonitorsIT::hasReplayedAll));
 
@@ -65,7 +65,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aPasswordIsSaltedOnceHoweverOftenItSignsIn() throws SQLException {
+  void derivesSaltedPasswordOnceForRepeatedLogins() throws SQLException {
     NodeConnector connector = new NodeConnector(watched.inventory);
     Node node = watched.inventory.clusters().getFirst().nodes().getFirst();
     for (int i = 0; i < 3; i++) {
@@ -75,9 +75,9 @@ class MonitorsIT {
     assertThat(connector.salted().size()).isEqualTo(1);
   }
 
-  /** Nobody has a turn here: one session is the monitor's, the other one is to act by. */
+  /** No periodic warm-up runs here. The two sessions are the probe and the control connection. */
   @Test
-  void aStandbyThatIsBackHasItsControlConnectionAtOnce() {
+  void reopensControlConnectionAfterStandbyRestart() {
     watched.standby().server().restart();
 
     watched.await(_ -> ownSessions(watched.standby()) == 2);
@@ -90,7 +90,7 @@ class MonitorsIT {
   }
 
   @RepeatedTest(5)
-  void aPrimaryWhoseHostIsKilledIsDeadAtOnce() {
+  void killedPrimaryIsDeadImmediately() {
     watched.pause(Duration.ofMillis(300));
     long killed = watched.now();
     watched.primary().server().killHost();
@@ -103,7 +103,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aCutReplicationLinkDegradesAndIsNeverDeath() {
+  void brokenReplicationLinkIsDegradedNotDead() {
     long cut = watched.now();
     watched.primary().replicationProxy().fault(LinkFault.CUT);
 
@@ -115,7 +115,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aPrimaryThatOnlyTheObserverLostIsUnreachableByTheStandbysWord() {
+  void primaryLostOnlyByMonitoringIsUnreachable() {
     long cut = watched.now();
     watched.primary().clientProxy().fault(LinkFault.CUT);
 
@@ -124,12 +124,12 @@ class MonitorsIT {
 
     assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
     assertThat(watched.view().diagnosis().evidence())
-        .contains("still heard by orders-us, orders-ap");
+        .contains("it is still replicating to orders-us, orders-ap");
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.UNREACHABLE);
   }
 
   @Test
-  void aPrimaryThatIsFullIsRejectingNotDead() throws SQLException {
+  void primaryWithoutFreeSlotsIsRejectingNotDead() throws SQLException {
     watched.monitors.stopAll();
     List<Connection> all = new ArrayList<>();
     try {
@@ -139,7 +139,7 @@ class MonitorsIT {
 
       watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, full);
 
-      assertThat(watched.view().diagnosis().evidence()).contains("has no connection slot left");
+      assertThat(watched.view().diagnosis().evidence()).contains("has no free connection slots");
       assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
     } finally {
       for (Connection one : all) {
@@ -149,7 +149,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aWrongPasswordIsToldApart() {
+  void wrongPasswordIsRejectingNotDead() {
     Credentials right = watched.lab.observer();
     long begin = watched.now();
     watched.inventory.signInAs(new Credentials(right.user(), "wrong", right.database()));
@@ -157,14 +157,15 @@ class MonitorsIT {
 
     watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, begin);
 
-    assertThat(watched.view().diagnosis().evidence()).contains("rejects our user or password");
+    assertThat(watched.view().diagnosis().evidence())
+        .contains("rejects the monitoring role's login");
     watched.await(_ -> watched.view(watched.standby()).state() == NodeState.REJECTING);
     assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
     assertThat(watched.view().toString()).doesNotContain(right.password());
   }
 
   @Test
-  void aPrimaryThatFillsUpWhileItIsWatchedIsNeverDead() throws SQLException {
+  void primaryRunningOutOfSlotsIsNeverDead() throws SQLException {
     List<Connection> all = new ArrayList<>();
     try {
       fill(watched.primary(), all);
@@ -183,7 +184,7 @@ class MonitorsIT {
     }
   }
 
-  /** The observer connects again at once, and may be the quicker one: then once more. */
+  /** Retries, because the monitor reconnects immediately and may win the slot. */
   private void takeTheSlotsOfObserver(List<Connection> all) throws SQLException {
     for (int i = 0; i < 50 && !watched.said().contains(Kind.PRIMARY_REJECTING); i++) {
       endSessionsOfObserver(all.getFirst());
@@ -193,7 +194,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aPasswordThatWasChangedShowsWithTheNextConnectAndIsNoDeath() throws SQLException {
+  void changedPasswordIsRejectingAfterReconnect() throws SQLException {
     Credentials observer = watched.lab.observer();
     try (Connection admin = watched.primary().server().connect("postgres")) {
       setPassword(admin, observer.user(), "changed");
@@ -205,7 +206,8 @@ class MonitorsIT {
         endSessionsOfObserver(admin);
         watched.awaitDiagnosis(Kind.PRIMARY_REJECTING, changed);
 
-        assertThat(watched.view().diagnosis().evidence()).contains("rejects our user or password");
+        assertThat(watched.view().diagnosis().evidence())
+            .contains("rejects the monitoring role's login");
         assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
       } finally {
         setPassword(admin, observer.user(), observer.password());
@@ -214,7 +216,7 @@ class MonitorsIT {
   }
 
   @Test
-  void aServerInCrashRecoveryIsNotDead() throws SQLException, IOException {
+  void serverInCrashRecoveryIsNotDead() throws SQLException, IOException {
     for (int i = 0; i < 3; i++) {
       long crashed = watched.now();
       crashOneSession(watched.primary());

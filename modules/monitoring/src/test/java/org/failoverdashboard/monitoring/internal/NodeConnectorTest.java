@@ -16,7 +16,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.junit.jupiter.api.Test;
 
-/** A file with a node's password is gone, as after a rotation that failed half-way. */
+/** Tests connecting when a node's password file is missing, as after a failed rotation. */
 class NodeConnectorTest {
   private final Inventory inventory =
       (Inventory)
@@ -28,7 +28,7 @@ class NodeConnectorTest {
               });
 
   @Test
-  void thatAServerIsGoneIsKnownWithoutItsPassword() throws Exception {
+  void detectsClosedPortWithoutPassword() throws Exception {
     HostPort address;
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       address = new HostPort("127.0.0.1", server.getLocalPort());

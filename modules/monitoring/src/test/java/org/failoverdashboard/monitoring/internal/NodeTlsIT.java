@@ -26,11 +26,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers are watched over TLS, and whoever shows no certificate that counts is not. */
+/** Tests monitoring of real servers over TLS, including untrusted certificates. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class NodeTlsIT {
-  private static final String UNTRUSTED = "shows no certificate that counts";
+  private static final String UNTRUSTED = "has no trusted TLS certificate";
 
   private WatchedLab watched;
   private CertificateAuthority authority;
@@ -71,25 +71,25 @@ class NodeTlsIT {
   }
 
   @Test
-  void aCertificateOfAnotherHostIsNoneAndNoProofOfDeath() throws Exception {
+  void wrongHostCertificateIsUntrustedNotDead() throws Exception {
     show(watched.primary(), authority.sign("other-host", "dns:db.example.com"));
     doubted("PgjdbcHostnameVerifier");
   }
 
   @Test
-  void aCertificateByAnotherAuthorityIsNoneAndNoProofOfDeath() throws Exception {
+  void unknownAuthorityIsUntrustedNotDead() throws Exception {
     show(watched.primary(), another.sign("foreign", "ip:127.0.0.1"));
     doubted("PKIX path");
   }
 
   @Test
-  void withoutTheFileOfAuthoritiesNobodyIsTrustedAndNobodyIsDead() throws Exception {
+  void missingCaFileIsUntrustedNotDead() throws Exception {
     Files.delete(trusted);
     doubted("trusted.pem");
   }
 
   @Test
-  void aServerWithoutTlsIsNotSignedInTo() {
+  void doesNotLogInToServerWithoutTls() {
     watched.execute(watched.primary(), "alter system set ssl = off", "select pg_reload_conf()");
     watched.watchAnew();
 
@@ -98,7 +98,7 @@ class NodeTlsIT {
   }
 
   @Test
-  void anotherFileOfAuthoritiesCountsWithTheNextConnection() throws Exception {
+  void changedCaFileAppliesToNextConnection() throws Exception {
     trust(another);
     watched.watchAnew();
     watched.await(_ -> watched.view(watched.standby()).detail().contains(UNTRUSTED));
@@ -108,7 +108,7 @@ class NodeTlsIT {
     watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 
-  /** Not even where no standby hears the primary, which would make a broken connection proof. */
+  /** Asserts that the primary is only suspected, even though no standby streams from it. */
   private void doubted(String why) {
     watched.primary().replicationProxy().fault(LinkFault.CUT);
     watched.now();

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers say the same at the second look, for which they are asked less. */
+/** Tests the probe against real servers, including the shorter statements of repeated probes. */
 @Timeout(120)
 final class ProbeIT {
   private static final Time TIME = new SystemTime();
@@ -54,7 +54,7 @@ final class ProbeIT {
   }
 
   @Test
-  void ofAPrimary() throws SQLException {
+  void repeatedProbeOfPrimaryReturnsSameState() throws SQLException {
     try (Connection connection = connect(lab, 0)) {
       ServerState first = probe.look(connection);
       ServerState again = probe.look(connection);
@@ -67,7 +67,7 @@ final class ProbeIT {
   }
 
   @Test
-  void ofAPrimaryThatIsFencedMeanwhile() throws SQLException {
+  void detectsFencingBetweenProbes() throws SQLException {
     try (Connection connection = connect(lab, 0);
         Statement fence = connection.createStatement()) {
       probe.look(connection);
@@ -77,9 +77,9 @@ final class ProbeIT {
     }
   }
 
-  /** So people write nothing by mistake, and the application does as ever. */
+  /** This setup prevents accidental writes by users while the application writes normally. */
   @Test
-  void ofAPrimaryThatIsReadOnlyForAllButSome() throws SQLException {
+  void primaryWithWritableRoleIsNotReadOnly() throws SQLException {
     try (Connection connection = connect(lab, 0);
         Statement statement = connection.createStatement()) {
       statement.execute("create role shop login");
@@ -94,10 +94,10 @@ final class ProbeIT {
     }
   }
 
-  /** A usual caution for a role that only watches, and the contrary. */
+  /** Monitoring roles are often made read-only as a precaution. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void ofARoleThatHasItsOwnWay(boolean files) throws Exception {
+  void ignoresSettingsOfMonitoringRole(boolean files) throws Exception {
     try (Connection superuser = connect(lab, 0);
         Statement statement = superuser.createStatement()) {
       statement.execute("create role cautious login password 'c'");
@@ -121,9 +121,8 @@ final class ProbeIT {
     }
   }
 
-  /** Those who do not wait for a standby's disk, by the settings that PostgreSQL gives them. */
   @Test
-  void ofAPrimaryOnWhichNotEverybodyWaits() throws SQLException {
+  void listsSynchronousCommitExemptions() throws SQLException {
     try (Connection connection = connect(lab, 0);
         Statement statement = connection.createStatement()) {
       statement.execute("create role \"the app\" login");
@@ -163,9 +162,9 @@ final class ProbeIT {
     }
   }
 
-  /** Whoever waits until a standby has written a commit waits for good there. */
+  /** A remote_write commit also blocks forever on a fenced server. */
   @Test
-  void ofAFencedPrimaryOnWhichSomebodyWaitsForLessThanADisk() throws Exception {
+  void remoteWriteIsNoExemptionOnFencedPrimary() throws Exception {
     try (Connection connection = connect(strangers, 0);
         Statement statement = connection.createStatement()) {
       statement.execute("set synchronous_commit = local");
@@ -192,7 +191,7 @@ final class ProbeIT {
 
   /** As {@code DROP SUBSCRIPTION} does while it waits for a publisher that is gone. */
   @Test
-  void ofAPrimaryThatKeepsItsSubscriptionsLocked() throws SQLException {
+  void skipsExemptionsWhileSubscriptionsAreLocked() throws SQLException {
     try (Connection connection = connect(lab, 0);
         Connection dropping = connect(lab, 0);
         Statement statement = dropping.createStatement()) {
@@ -207,7 +206,7 @@ final class ProbeIT {
     }
   }
 
-  /** Enabled, and with nobody to take rows in from. */
+  /** Returns SQL for an enabled subscription without a reachable publisher. */
   private static String subscription(String name, String commit) {
     return """
     create subscription %s connection 'host=/nowhere' publication none_there
@@ -218,7 +217,7 @@ final class ProbeIT {
   }
 
   @Test
-  void ofAStandby() throws SQLException {
+  void repeatedProbeOfStandbyReturnsSameState() throws SQLException {
     try (Connection connection = connect(lab, 1)) {
       ServerState first = probe.look(connection);
       ServerState again = probe.look(connection);
@@ -232,9 +231,9 @@ final class ProbeIT {
     }
   }
 
-  /** The settings tell it as it was written. */
+  /** The setting contains the name in its escaped form. */
   @Test
-  void theNameOfAReceiverIsTheOneInForce() throws Exception {
+  void reportsEffectiveApplicationName() throws Exception {
     try (Connection connection = connect(lab, 1);
         Statement statement = connection.createStatement()) {
       ResultSet row = statement.executeQuery("select current_setting('primary_conninfo')");
@@ -278,7 +277,7 @@ final class ProbeIT {
           service=orders application_name=us                      | us
           service=orders                                          |
           """)
-  void aReceiversNameIsReadAsPostgresqlReadsIt(String upstream, String name) throws SQLException {
+  void parsesApplicationNameLikePostgresql(String upstream, String name) throws SQLException {
     assertThat(name(Receiver.nameBy("conninfo"), upstream)).isEqualTo(name);
     assertThat(name(Receiver.NAME, upstream)).as("shown after a failover").isEqualTo(name);
   }
@@ -291,7 +290,7 @@ final class ProbeIT {
           user=r dbname=replication application_name=db us fallback_application_name=15/main sslmode=prefer | db us
           user=r dbname=replication port=5432 fallback_application_name=15/main sslmode=prefer | 15/main
           """)
-  void theNameInForceIsReadAsAReceiverShowsIt(String shown, String name) throws SQLException {
+  void parsesApplicationNameFromReceiverConninfo(String shown, String name) throws SQLException {
     assertThat(name(Receiver.NAME, shown)).isEqualTo(name);
   }
 
@@ -305,7 +304,7 @@ final class ProbeIT {
   }
 
   @Test
-  void ofAStandbyThatIsPromotedMeanwhile(@TempDir Path directory) throws SQLException {
+  void detectsPromotionBetweenProbes(@TempDir Path directory) throws SQLException {
     try (LabCluster cluster =
             LabCluster.start(LabSpec.asynchronous("fresh", directory, "eu", "us"), TIME);
         Connection connection = connect(cluster, 1);
@@ -324,7 +323,7 @@ final class ProbeIT {
 
   /** A proxy hands a connection on to another server. */
   @Test
-  void ofAnotherServerBehindTheSameConnection() throws SQLException {
+  void detectsDifferentServerBehindSameConnection() throws SQLException {
     try (Connection primary = connect(lab, 0);
         Connection standby = connect(lab, 1);
         Connection stranger = connect(strangers, 0)) {
@@ -369,7 +368,7 @@ final class ProbeIT {
     }
   }
 
-  /** What does not change by the moment alone. */
+  /** Returns a copy without the time-dependent values. */
   private static ServerState still(ServerState state) {
     return new ServerState(
         state.inRecovery(),

@@ -25,7 +25,7 @@ class SaltedPasswordsTest {
   }
 
   @Test
-  void whatIsRememberedIsWhatThePlatformMakes() throws GeneralSecurityException {
+  void cachedKeyEqualsPlatformKey() throws GeneralSecurityException {
     String first = salted.during(() -> key("secret", 1));
     String again = salted.during(() -> key("secret", 1));
     ScramProvider.uninstall();
@@ -35,7 +35,7 @@ class SaltedPasswordsTest {
   }
 
   @Test
-  void anotherPasswordSaltOrCountIsAnotherKey() throws GeneralSecurityException {
+  void differentPasswordOrSaltGivesDifferentKey() throws GeneralSecurityException {
     String key = salted.during(() -> key("secret", 1));
 
     assertThat(salted.during(() -> key("secret", 2))).isNotEqualTo(key);
@@ -44,14 +44,14 @@ class SaltedPasswordsTest {
   }
 
   @Test
-  void whatIsNotTheSignInToAServerIsNotRemembered() throws GeneralSecurityException {
+  void cachesNothingOutsideServerLogin() throws GeneralSecurityException {
     key("typed by a person", 1);
 
     assertThat(salted.size()).isZero();
   }
 
   @Test
-  void standsBeforeThePlatformForThatOneThing() throws GeneralSecurityException {
+  void providerIsInstalledOnceAndOnlyForSha256() throws GeneralSecurityException {
     ScramProvider.install();
 
     assertThat(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").getProvider().getName())

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.failoverdashboard.lab.LabSpec;
 
-/** A silent primary before PostgreSQL 16, whose receivers count from the last message. */
+/**
+ * Runs the unresponsive-primary tests on PostgreSQL 15, whose receiver timeout counts from the last
+ * message.
+ */
 class SilentOlderPrimaryIT extends SilentPrimaryIT {
   private static final Path SERVER = Path.of("/usr/lib/postgresql/15");
 

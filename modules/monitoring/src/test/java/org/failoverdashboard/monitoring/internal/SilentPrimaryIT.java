@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A primary that neither answers nor refuses, on real servers. */
+/** Tests the detection of an unresponsive primary on real servers. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class SilentPrimaryIT {
@@ -29,7 +29,7 @@ class SilentPrimaryIT {
     watched = new WatchedLab(servers(LabSpec.synchronous("orders", directory, "eu", "us", "ap")));
   }
 
-  /** As the build brings them. */
+  /** Uses the bundled PostgreSQL version unless overridden. */
   LabSpec servers(LabSpec spec) {
     return spec;
   }
@@ -46,7 +46,7 @@ class SilentPrimaryIT {
   }
 
   @Test
-  void aBusyPrimaryThatFreezesIsDeadSoonAfterTheSilenceLimit() {
+  void frozenBusyPrimaryIsDeadSoonAfterTimeout() {
     write(5);
     long frozen = watched.now();
     watched.primary().server().pause();
@@ -58,7 +58,7 @@ class SilentPrimaryIT {
   }
 
   @Test
-  void anIdlePrimaryThatFreezesIsDeadAsWell() {
+  void frozenIdlePrimaryIsDead() {
     watched.pause(Duration.ofSeconds(3));
     long frozen = watched.now();
     watched.primary().server().pause();
@@ -70,7 +70,7 @@ class SilentPrimaryIT {
   }
 
   @Test
-  void aPrimaryWhoseLinksAllGoSilentIsDead() {
+  void fullyPartitionedPrimaryIsDead() {
     write(5);
     long silent = watched.now();
     watched.primary().clientProxy().fault(LinkFault.SILENT);
@@ -82,7 +82,7 @@ class SilentPrimaryIT {
   }
 
   @Test
-  void anIdlePrimaryThatOnlyObserversLostIsNeverDead() {
+  void idlePrimaryLostOnlyByMonitoringIsNeverDead() {
     watched.pause(Duration.ofSeconds(3));
     long lost = watched.now();
     watched.primary().clientProxy().fault(LinkFault.SILENT);
@@ -92,7 +92,7 @@ class SilentPrimaryIT {
     watched.pause(Duration.ofSeconds(4));
 
     assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD);
-    // Those that heard it bear a moment's pause again, although nobody else reaches it.
+    // Standbys that got a keepalive have their normal timeout again.
     assertTimeoutsAreAsBefore();
     watched.primary().clientProxy().heal();
     watched.awaitDiagnosis(Kind.HEALTHY, lost);
@@ -100,9 +100,9 @@ class SilentPrimaryIT {
   }
 
   @Test
-  void neitherIsOneThatStandsFarAwayFromItsStandbys() {
+  void distantPrimaryLostOnlyByMonitoringIsNeverDead() {
     watched.primary().replicationProxy().latency(Duration.ofMillis(150));
-    // For more than two probes: how far a standby is, is told only while WAL flows.
+    // Write for more than two probes: write_lag is reported only while WAL flows.
     write(25);
     watched.pause(Duration.ofSeconds(3));
     long lost = watched.now();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes that do not come through on a real primary that answers. */
+/** Tests the detection of stalled writes on a real primary that still responds. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class StalledWritesIT {
@@ -49,7 +49,7 @@ class StalledWritesIT {
   }
 
   @Test
-  void whereStandbysFellSilentCommitsAreStalledAndNothingElseIsSaid() {
+  void unresponsiveStandbysCauseCommitStall() {
     long silent = watched.now();
     watched.primary().replicationProxy().fault(LinkFault.SILENT);
 
@@ -59,13 +59,13 @@ class StalledWritesIT {
 
     assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
     assertThat(watched.view().diagnosis().evidence())
-        .contains("wait for 1 of orders-eu, orders-us, orders-ap");
+        .contains("waiting for 1 of orders-eu, orders-us, orders-ap");
     assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
     assertThat(sessionsOfProbe()).as("sessions of the write probe").isLessThanOrEqualTo(1);
   }
 
   @Test
-  void whereStandbysWereCutOffCommitsAreStalledWithoutAnyWrite() {
+  void disconnectedStandbysCauseCommitStall() {
     long cut = watched.now();
     watched.primary().replicationProxy().fault(LinkFault.CUT);
 
@@ -73,12 +73,13 @@ class StalledWritesIT {
     watched.pause(Duration.ofSeconds(3));
 
     assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.COMMITS_STALLED);
-    assertThat(watched.view().diagnosis().evidence()).contains("connected as such: none");
+    assertThat(watched.view().diagnosis().evidence())
+        .contains("synchronous standbys connected: none");
     assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.WRITES_STALLED);
   }
 
   @Test
-  void aWedgedDiskIsAStallOfItsOwnWhileReadsAnswer() {
+  void hungDiskCausesWriteStall() {
     watched.await(_ -> sessionsOfProbe() == 1);
     long wedged = watched.now();
     try (WedgedDisk _ = WedgedDisk.under(watched.primary(), watched.time)) {
@@ -87,7 +88,7 @@ class StalledWritesIT {
       watched.pause(Duration.ofSeconds(4));
 
       assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
-      assertThat(watched.view().diagnosis().evidence()).contains("it waits for LWLock/WALWrite");
+      assertThat(watched.view().diagnosis().evidence()).contains("waiting for LWLock/WALWrite");
       assertThat(watched.view(watched.primary()).state()).isEqualTo(NodeState.PRIMARY);
       assertThat(watched.said()).doesNotContain(Kind.PRIMARY_DEAD, Kind.COMMITS_STALLED);
       assertThat(sessionsOfProbe()).as("sessions of the write probe").isEqualTo(1);
@@ -95,9 +96,9 @@ class StalledWritesIT {
     watched.await(view -> view.diagnosis().kind() == Kind.HEALTHY);
   }
 
-  /** Under the tables alone: WAL may be on another disk. */
+  /** Only the data disk is full; WAL may be on another disk. */
   @Test
-  void aDiskWithoutRoomForDataIsAStallUntilThereIsRoom() throws IOException {
+  void fullDiskCausesWriteStallUntilSpaceIsFreed() throws IOException {
     Path files = watched.primary().server().dataDirectory().resolve("base/pgsql_tmp");
     Files.createDirectories(files);
     // PostgreSQL opens them by these names, whichever of the next processes the probe's will be.
@@ -112,7 +113,7 @@ class StalledWritesIT {
       Files.createSymbolicLink(file, Path.of("/dev/full"));
     }
     watched.watchAnew();
-    awaitEvidence("has no room for new data: No space left on device");
+    awaitEvidence("is out of disk space: No space left on device");
     assertThat(watched.view().diagnosis().kind()).isEqualTo(Kind.WRITES_STALLED);
 
     for (Path file : full) {
@@ -128,7 +129,7 @@ class StalledWritesIT {
 
   /** The least of several, since the server writes WAL of its own now and then. */
   @Test
-  void oneTryCostsLittleWalAndStandbysAreNeverWrittenOn() {
+  void testWritesUseLittleWalAndSkipStandbys() {
     watched.await(_ -> sessionsOfProbe() == 1);
     long least = LongStream.range(0, 8).map(_ -> walOfOneSecond()).min().orElseThrow();
 

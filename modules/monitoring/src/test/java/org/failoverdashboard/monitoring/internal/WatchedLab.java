@@ -31,8 +31,8 @@ import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Three real servers that stream, watched as in the program; remembers every diagnosis. On a
- * suspicion the standbys are looked at without waiting for their next probe, as failover does.
+ * A monitored cluster of three real servers that records every diagnosis. Like the supervisor, it
+ * probes the standbys immediately when the primary is suspected.
  */
 final class WatchedLab implements AutoCloseable {
   private record Said(Diagnosis diagnosis, long atNanos) {}
@@ -64,7 +64,7 @@ final class WatchedLab implements AutoCloseable {
         stallLimit);
   }
 
-  /** Where no writes are tried. */
+  /** Creates a lab without test writes. */
   WatchedLab(LabSpec spec) {
     this(spec, Duration.ZERO, Policy.FASTEST.writeStallLimit());
   }
@@ -112,13 +112,13 @@ final class WatchedLab implements AutoCloseable {
         .orElseThrow();
   }
 
-  /** The begin of what is asserted later: what was said before is forgotten. */
+  /** Clears the recorded diagnoses and returns the current time. */
   long now() {
     said.clear();
     return time.nanoTime();
   }
 
-  /** Waits for that diagnosis and returns how long after that moment it was said. */
+  /** Waits for a diagnosis and returns its delay from the given time. */
   Duration awaitDiagnosis(Kind kind, long sinceNanos) {
     await(view -> view.diagnosis().kind() == kind);
     return said.stream()
@@ -136,7 +136,7 @@ final class WatchedLab implements AutoCloseable {
     }
   }
 
-  /** Watches for that long, for what must not happen. */
+  /** Keeps monitoring for the given time, to check that something does not happen. */
   void pause(Duration duration) {
     try {
       time.sleep(duration);
@@ -154,13 +154,13 @@ final class WatchedLab implements AutoCloseable {
     SqlClient.on(node).execute(commands);
   }
 
-  /** Ends every open connection of the observer and begins anew, as after its own restart. */
+  /** Closes all monitoring connections and starts again, as after a restart of the instance. */
   void watchAnew() {
     monitors.stopAll();
     monitors.reconcile();
   }
 
-  /** Everything is well again, and has been said to be. */
+  /** Removes all faults and waits for a healthy diagnosis. */
   void heal() {
     lab.nodes().stream()
         .map(LabNode::server)

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is seen of real servers by a user who has nothing but the roles of docs/roles.sql. */
+/** Tests monitoring of real servers with only the privileges from docs/roles.sql. */
 @Timeout(120)
 @Tag("slow")
 final class WatchingRoleIT {
@@ -73,7 +73,7 @@ final class WatchingRoleIT {
   }
 
   @Test
-  void aProbeSeesAllThatASuperuserSees() throws SQLException {
+  void monitoringRoleSeesSameStateAsSuperuser() throws SQLException {
     try (Connection watcher = connect(primary, "watcher", "w");
         Connection superuser = primary.server().connect("postgres")) {
       ServerState seen = new Probe(time).look(watcher);
@@ -93,7 +93,7 @@ final class WatchingRoleIT {
   }
 
   @Test
-  void whoMayNotMonitorStillSeesThatItStandsBy() throws SQLException {
+  void unprivilegedRoleSeesRecoveryAndTimeline() throws SQLException {
     try (Connection stranger = connect(standby, "stranger", "s")) {
       ServerState seen = new Probe(time).look(stranger);
 
@@ -107,7 +107,7 @@ final class WatchingRoleIT {
   }
 
   @Test
-  void writesAreTriedAndStandbysAskedForASignOfLife() throws Exception {
+  void actingRoleCanTestWritesAndSetReceiverTimeout() throws Exception {
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));
     NodeConnector connector = new NodeConnector(inventory);
@@ -136,9 +136,9 @@ final class WatchingRoleIT {
     control.forget(asked.id());
   }
 
-  /** A wait for standbys that was ended is known by its warning alone. */
+  /** A canceled wait for standbys is recognizable only by its warning. */
   @Test
-  void whatItsRoleWasToldHidesNoWarningAndEndsNoWait() throws Exception {
+  void sessionOverridesRoleSettings() throws Exception {
     SqlClient.on(primary).execute("alter role actor set client_min_messages = error");
     SqlClient.on(primary).execute("alter role actor set statement_timeout = 100");
     SqlClient.on(primary).execute("alter role actor set synchronous_commit = off");
@@ -160,9 +160,9 @@ final class WatchingRoleIT {
     }
   }
 
-  /** What it assumed instead would stand for "nothing is lost". */
+  /** A guessed value could wrongly rule out data loss. */
   @Test
-  void whatCommitsWaitForIsTheServersOwnOrUnread() throws Exception {
+  void reportsServersSynchronousCommitOrUnread() throws Exception {
     SqlClient.on(primary).execute("alter system set synchronous_commit = off");
     SqlClient.on(primary).execute("select pg_reload_conf()");
     SqlClient.on(primary).execute("alter role stranger set default_transaction_read_only = on");
@@ -182,9 +182,9 @@ final class WatchingRoleIT {
     }
   }
 
-  /** Its default forbids every question to a standby (PostgreSQL manual, 26.4.5 "Caveats"). */
+  /** Serializable isolation makes every query on a standby fail (PostgreSQL manual, 26.4.5). */
   @Test
-  void aServersOwnDefaultsChangeNothingForTheProgram() throws Exception {
+  void sessionOverridesServerDefaults() throws Exception {
     String[] defaults = {
       "default_transaction_isolation = serializable",
       "client_min_messages = error",
@@ -225,9 +225,9 @@ final class WatchingRoleIT {
         .text("show default_transaction_isolation");
   }
 
-  /** An observer whose host loses its power says no farewell. */
+  /** An instance that loses power would otherwise keep its WAL sender slot. */
   @Test
-  void aPlaceForAStandbyIsGivenBackSoonAfterWhoeverTookItVanished() throws Exception {
+  void replicationConnectionUsesShortTcpKeepalives() throws Exception {
     SqlClient.on(primary).execute("alter role actor replication");
     LabInventory inventory = new LabInventory(cluster, Policy.FASTEST);
     inventory.signInAs(new Credentials("actor", "a", "postgres"));

@@ -1,10 +1,10 @@
 package org.failoverdashboard.monitoring.api.sharing;
 
-/** Whether this observer can share its live state with the others. */
+/** Reports whether Redis is available for sharing live state between instances. */
 public interface RedisHealth {
   /**
-   * Whether Redis answers now. Returns within 300 ms and remembers its answer for at most one
-   * second, so that health checks can ask as often as they like.
+   * Whether Redis responds. Returns within 300 ms and caches the result for up to one second, so
+   * health checks can call it freely.
    */
   boolean available();
 }

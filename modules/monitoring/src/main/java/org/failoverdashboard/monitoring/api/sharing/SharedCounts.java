@@ -4,24 +4,24 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** Counts that all instances share. */
+/** Expiring counters that all instances share. */
 public interface SharedCounts {
   /**
-   * One more.
+   * Increments a counter.
    *
-   * @param keptFor so long after the last one it is forgotten
-   * @return how many there are now, over all instances; empty while they cannot be shared
+   * @param keptFor its time to live after the last increment
+   * @return the total across all instances; empty while sharing is unavailable
    */
   OptionalLong add(String key, Duration keptFor);
 
   /**
-   * So many more of each, in one call.
+   * Adds to several counters in one call.
    *
-   * @param keptFor so long after the last one each is forgotten
-   * @return how many there are now of each, over all instances; empty while they cannot be shared
+   * @param keptFor their time to live after the last increment
+   * @return the totals across all instances; empty while sharing is unavailable
    */
   Map<String, Long> addAll(Map<String, Integer> more, Duration keptFor);
 
-  /** Begins anew; does nothing while it cannot be shared. */
+  /** Resets a counter. Does nothing while sharing is unavailable. */
   void forget(String key);
 }

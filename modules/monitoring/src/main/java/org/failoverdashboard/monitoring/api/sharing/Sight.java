@@ -8,14 +8,13 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * What another observer sees of a cluster, as it says itself. For display: nothing that decides
- * reads it.
+ * Another instance's reported view of a cluster. It is only displayed; no decision uses it.
  *
- * @param observer its name
- * @param name of the cluster
- * @param evidence a sentence that says what was seen
- * @param unusable the nodes it cannot use
- * @param age how long ago it said so
+ * @param observer the instance's name
+ * @param name the cluster's name
+ * @param evidence the observations behind its diagnosis
+ * @param unusable the nodes that it cannot probe
+ * @param age the time since the report arrived
  */
 public record Sight(
     String observer,
@@ -28,10 +27,10 @@ public record Sight(
     Duration age) {
 
   /**
-   * A node that the observer cannot use.
+   * A node that the instance cannot probe.
    *
    * @param node its name
-   * @param since when that began, by that observer's wall clock
+   * @param since when the failure began, on that instance's wall clock
    */
   public record Unusable(String node, FailureKind kind, Instant since) {}
 
@@ -39,7 +38,7 @@ public record Sight(
     unusable = List.copyOf(unusable);
   }
 
-  /** True when it says the same, whenever it did. */
+  /** Whether both report the same term, diagnosis and node failures. */
   public boolean saysTheSameAs(Sight other) {
     return term == other.term
         && diagnosis == other.diagnosis

@@ -2,11 +2,11 @@ package org.failoverdashboard.monitoring.api.sharing;
 
 import java.util.List;
 
-/** What the other observers see, answered from memory; empty while nothing is heard of them. */
+/** Provides the other instances' views of the clusters from memory. */
 public interface Sights {
-  /** The newest of each observer and cluster that was heard lately. */
+  /** Returns the latest unexpired view for each instance and cluster. */
   List<Sight> all();
 
-  /** Another observer sees something else than before, or was heard for the first time. */
+  /** Signals that another instance's view is new or has changed. */
   record SightChanged(Sight sight) {}
 }

@@ -4,20 +4,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What can be simulated. */
+/** The kinds of fault that can be simulated. */
 public enum SimulatedFault {
   /** Write-ahead log arrives late. */
   LAG,
   /** Every connection is refused or reset. */
   OUTAGE,
-  /** Connections stay open and nothing is answered. */
+  /** Connections stay open but get no response. */
   SILENCE,
   /** An outage that comes and goes every two seconds. */
   FLAPPING,
-  /** The nodes do not hear each other; observers and clients hear all of them. */
+  /** The nodes cannot reach each other, but monitoring and clients reach all of them. */
   PARTITION;
 
-  /** As REST, the pages and the lab write it: {@code lag}. */
+  /** Returns the name used by the REST API, the pages and the lab, such as {@code lag}. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -9,11 +9,11 @@ import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault that somebody simulates. In a lab it happens on the lab's network; anywhere else it is
- * only shown, and nothing that decides ever sees it.
+ * A running fault simulation. On lab nodes the fault is injected into the network. On other nodes
+ * it is only displayed and affects no decision.
  *
- * @param lag zero unless it is one
- * @param places what the target meant when it began; never empty
+ * @param lag zero unless the fault is lag
+ * @param places the nodes or links that the target covered at the start; never empty
  */
 public record Simulation(
     UUID id,
@@ -27,10 +27,10 @@ public record Simulation(
     List<Place> places) {
 
   /**
-   * A node, or its link to another one.
+   * An affected node or link.
    *
-   * @param peer null for the node itself
-   * @param real whether it happens, on a lab's network
+   * @param peer the other end of the link; null for the node itself
+   * @param real whether the fault is injected into the lab network
    */
   public record Place(String cluster, String node, @Nullable String peer, boolean real) {}
 
@@ -42,7 +42,7 @@ public record Simulation(
     return places.stream().anyMatch(Place::real);
   }
 
-  /** Whether some of it is only shown. */
+  /** Whether any part of the fault is only displayed. */
   public boolean shownOnly() {
     return !places.stream().allMatch(Place::real);
   }
@@ -53,13 +53,13 @@ public record Simulation(
     return fault.word() + size + " on " + target.words();
   }
 
-  /** How it happens, a clause. */
+  /** Returns a clause that says whether the fault is injected or only displayed. */
   public String manner() {
     if (!real()) {
-      return "it is only shown, and nothing is acted on";
+      return "it is only displayed and triggers no action";
     }
     return shownOnly()
-        ? "it happens on the lab's network, and is only shown for the other nodes"
-        : "it happens on the lab's network";
+        ? "it is injected into the lab network, and only displayed for the other nodes"
+        : "it is injected into the lab network";
   }
 }

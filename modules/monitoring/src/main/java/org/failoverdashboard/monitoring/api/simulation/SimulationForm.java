@@ -3,13 +3,13 @@ package org.failoverdashboard.monitoring.api.simulation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulation as people ask for it. Null means left out.
+ * An unvalidated request to simulate a fault. Omitted fields are null.
  *
  * @param fault {@code lag}, {@code outage}, {@code silence}, {@code flapping} or {@code partition}
  * @param target {@code node:CLUSTER/NODE}, {@code link:CLUSTER/NODE/NODE} or {@code region:CODE}
- * @param lagMs of a lag, in ms, 1 to 60,000; in a lab at most 3,000
- * @param durationS after which it ends by itself, in seconds, 1 to 3,600
- * @param reason why
+ * @param lagMs the lag in milliseconds, 1 to 60,000; at most 3,000 in a lab
+ * @param durationS the duration in seconds, 1 to 3,600
+ * @param reason the user's reason
  */
 public record SimulationForm(
     @Nullable String fault,

@@ -3,15 +3,15 @@ package org.failoverdashboard.monitoring.api.simulation;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
-/** Where something is simulated; written as {@link #word}. */
+/** The node, link or region on which a fault is simulated. {@link #word} is its text form. */
 public sealed interface SimulationTarget {
   /** {@code node:orders/orders-us-east-1}. */
   record OfNode(String cluster, String node) implements SimulationTarget {}
 
-  /** What replicates between two nodes, either way: {@code link:orders/NODE/NODE}. */
+  /** The replication link between two nodes, in both directions: {@code link:orders/NODE/NODE}. */
   record OfLink(String cluster, String node, String peer) implements SimulationTarget {}
 
-  /** Every node that stands there, of all clusters: {@code region:us-east-1}. */
+  /** Every node in a region, across all clusters: {@code region:us-east-1}. */
   record OfRegion(String code) implements SimulationTarget {}
 
   default String word() {
@@ -23,7 +23,7 @@ public sealed interface SimulationTarget {
     };
   }
 
-  /** For people. */
+  /** Describes the target for users. */
   default String words() {
     return switch (this) {
       case OfNode(String cluster, String node) -> "node " + node + " of " + cluster;
@@ -33,7 +33,7 @@ public sealed interface SimulationTarget {
     };
   }
 
-  /** In which stream of events it is told. */
+  /** Returns the event stream that records the simulation. */
   default String stream() {
     return switch (this) {
       case OfNode(String cluster, _) -> DomainEvent.clusterStream(cluster);
@@ -42,7 +42,7 @@ public sealed interface SimulationTarget {
     };
   }
 
-  /** Reads a {@link #word}; empty when it is none. */
+  /** Parses the form of {@link #word}; empty if the text is invalid. */
   static Optional<SimulationTarget> of(String word) {
     int colon = word.indexOf(':');
     String[] names = word.substring(colon + 1).split("/", -1);

@@ -6,48 +6,45 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.regions.api.events.Actor;
 
 /**
- * Faults that people simulate. Each ends by itself; all observers show it. What is asked here is
- * for what people see and read afterwards: no decision reads it.
+ * Starts, stops and lists fault simulations. Each expires automatically and is shown by all
+ * instances. Failover decisions never use this service.
  */
 public interface Simulations {
-  /** Those that run, the newest first; answered from memory. */
+  /** Returns the running simulations from memory, newest first. */
   List<Simulation> running();
 
   /**
-   * Begins with one.
+   * Starts a simulation.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when too many run,
-   *     or the lab refuses
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if too many are
+   *     running, or the lab refuses
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
    */
   Simulation start(SimulationForm form, Actor by);
 
   /**
-   * Ends one before its time.
+   * Stops a simulation early.
    *
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when it does not run
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if it is not running
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
    */
   void stop(UUID id, Actor by);
 
   /**
-   * Ends all that run.
+   * Stops all simulations.
    *
-   * @return how many were ended
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
+   * @return how many were stopped
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be recorded
    */
   int stopAll(Actor by);
 
-  /** Whether a fault of that node would really happen. */
+  /** Whether the node belongs to a lab, where faults are really injected. */
   boolean isLab(String cluster, String node);
 
-  /**
-   * The view as people are shown it: what is simulated stands in it, marked. The view itself stays
-   * as it was observed.
-   */
+  /** Returns a copy of the view for display, with the simulated faults applied and labeled. */
   ClusterView shown(ClusterView observed);
 
-  /** Fired as a CDI event when a simulation began or ended, here or at another observer. */
+  /** A CDI event fired when a simulation starts or ends on any instance. */
   record SimulationsChanged() {}
 }

@@ -14,10 +14,10 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What was heard of the other observers.
+ * Caches the cluster views that other instances publish through Redis.
  *
- * <p>Invariant: what an observer has not said again for as long as it would stay in Redis is not
- * shown any more; ages are this observer's own, so that nobody's wall clock matters.
+ * <p>Invariant: a view expires after the same time as in Redis. Ages use this instance's monotonic
+ * clock, so clock skew has no effect.
  */
 final class HeardSights implements Sights {
   private static final Logger LOG = System.getLogger(HeardSights.class.getName());
@@ -32,8 +32,8 @@ final class HeardSights implements Sights {
   private final Map<Source, Heard> heard = new ConcurrentHashMap<>();
 
   /**
-   * @param self this observer's name; what it says itself is passed over
-   * @param changed told when an observer sees something else than before
+   * @param self this instance's name; its own messages are ignored
+   * @param changed called when another instance's view changes
    */
   HeardSights(String self, Consumer<Sight> changed, Time time) {
     this.self = self;
@@ -41,7 +41,7 @@ final class HeardSights implements Sights {
     this.time = time;
   }
 
-  /** Takes in a message of the topic; one that cannot be read is passed over. */
+  /** Handles a message from the topic, and ignores a malformed one. */
   void heard(String message) {
     try {
       Sight sight = SharedDocument.sight(message);
@@ -49,7 +49,7 @@ final class HeardSights implements Sights {
         take(sight);
       }
     } catch (RuntimeException unreadable) {
-      LOG.log(Level.DEBUG, "what another observer tells cannot be read", unreadable);
+      LOG.log(Level.DEBUG, "Ignored a malformed view from another instance", unreadable);
     }
   }
 

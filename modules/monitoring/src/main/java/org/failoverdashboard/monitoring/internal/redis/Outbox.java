@@ -16,18 +16,16 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Views that wait to be written: those with something new before those that only renew what is
- * known.
+ * Queues cluster views for writing to Redis, with changes ahead of renewals.
  *
- * <p>Invariant: at most one view of each cluster can be taken, and one is held: however long nobody
- * takes them, they do not grow.
+ * <p>Invariant: each cluster has at most one queued and one deferred view, so the queue is bounded.
  */
 final class Outbox {
   private final Map<ClusterId, ClusterView> news = new LinkedHashMap<>();
   private final Map<ClusterId, ClusterView> held = new HashMap<>();
   private final Map<ClusterId, ClusterView> renewals = new LinkedHashMap<>();
 
-  /** It says something new. Returns at once. */
+  /** Queues a changed view without blocking. */
   synchronized void put(ClusterView view) {
     renewals.remove(view.id());
     held.remove(view.id());
@@ -36,9 +34,9 @@ final class Outbox {
   }
 
   /**
-   * It says something new that waits for {@link #release}, unless a newer one is put before.
+   * Defers a changed view until {@link #release}, unless a newer one is queued first.
    *
-   * @return whether none of that cluster was held yet
+   * @return whether the cluster had no deferred view yet
    */
   synchronized boolean hold(ClusterView view) {
     return held.put(view.id(), view) == null;
@@ -51,7 +49,7 @@ final class Outbox {
     }
   }
 
-  /** It says what is known, so that it does not expire. Returns at once. */
+  /** Queues an unchanged view to renew its expiry, without blocking. */
   synchronized void renew(ClusterView view) {
     if (!news.containsKey(view.id()) && !held.containsKey(view.id())) {
       renewals.put(view.id(), view);
@@ -71,9 +69,8 @@ final class Outbox {
   }
 
   /**
-   * Tells what the other observers have to hear at once from what may wait for the next renewal: a
-   * thousand nodes that are probed every second would otherwise take a thousand writes a second for
-   * numbers that nobody elsewhere looks at.
+   * Detects view changes that must be shared immediately. Others wait for the next renewal, so that
+   * a thousand probes per second do not cause a thousand Redis writes.
    */
   @OneInstance
   static final class News {
@@ -86,7 +83,7 @@ final class Outbox {
 
     private final Map<ClusterId, Told> told = new ConcurrentHashMap<>();
 
-    /** Whether the view says something else than the one before; then it counts as told. */
+    /** Records the view and returns whether it differs significantly from the previous one. */
     boolean in(ClusterView view) {
       Told now =
           new Told(

@@ -22,7 +22,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Puts sharing through Redis together. */
+/** CDI producers and listeners for sharing state through Redis. */
 @ApplicationScoped
 class RedisBeans {
   @Resource(lookup = MonitoringTimers.THREADS)
@@ -45,7 +45,7 @@ class RedisBeans {
     return store.counts(time);
   }
 
-  /** A later term than the known one is no reason to act, only to read the inventory again. */
+  /** A newer term from another instance only triggers an inventory refresh, never an action. */
   @Produces
   @Singleton
   @Typed({HeardSights.class, Sights.class})
@@ -71,7 +71,7 @@ class RedisBeans {
     }
   }
 
-  /** Fired where something differs from what was known, so that it comes to rest by itself. */
+  /** The event fires only on a real change, so instances do not notify each other in a loop. */
   static void changed(@Observes InventoryChanged changed, RedisLiveStore store) {
     store.tellOfEdit();
   }

@@ -17,8 +17,8 @@ import org.redisson.config.ReadMode;
 import org.redisson.config.SslVerificationMode;
 
 /**
- * Makes Redisson's client. It connects with its first command and again whenever Redis was away, so
- * that the program starts and works without Redis.
+ * Creates the Redisson client. It connects lazily and reconnects after an outage, so that Failover
+ * Dashboard starts and runs without Redis.
  *
  * <p>Values are strings: the default codec fails on Netty's threads inside an application server,
  * and would tie the stored state to Java classes.
@@ -37,10 +37,10 @@ final class RedisClient {
   }
 
   /**
-   * Over TLS a certificate has to name the host, and to be signed by somebody who is trusted.
+   * Creates a client that verifies the certificate chain and host name when it uses TLS.
    *
-   * @param authorities file (PEM) of who is; empty for those that Java knows
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param authorities a PEM file of trusted CAs; empty for Java's trust store
+   * @throws IllegalArgumentException if the file is unreadable or the URL does not use TLS
    */
   static RedissonClient of(RedisUrl url, Optional<Path> authorities) {
     Config config = new Config();
@@ -103,8 +103,8 @@ final class RedisClient {
   private static TrustManagerFactory trusted(RedisUrl url, Path authorities) {
     if (!url.tls()) {
       throw new IllegalArgumentException(
-          "FAILOVER_REDIS_CA_FILE is given, and FAILOVER_REDIS_URL asks for no TLS: it should begin"
-              + " with rediss:// or end with ?tls=true");
+          "FAILOVER_REDIS_CA_FILE is set, but FAILOVER_REDIS_URL does not use TLS."
+              + " Start the URL with rediss:// or end it with ?tls=true");
     }
     try {
       return Authorities.of(Optional.of(authorities));

@@ -13,8 +13,8 @@ import org.redisson.api.RFuture;
 import org.redisson.api.RedissonClient;
 
 /**
- * Counts in Redis, as {@code failover:count:KEY}. After Redis did not answer it is not asked for a
- * while, so that nobody waits for it again and again.
+ * Shared counters in Redis, stored as {@code failover:count:KEY}. After a failure Redis is skipped
+ * for a while, so that callers do not keep waiting for timeouts.
  */
 final class RedisCounts implements SharedCounts {
   private static final System.Logger LOG = System.getLogger(RedisCounts.class.getName());
@@ -91,6 +91,6 @@ final class RedisCounts implements SharedCounts {
   private void missed(RuntimeException unreachable) {
     failed = true;
     failedAtNanos = time.nanoTime();
-    LOG.log(System.Logger.Level.DEBUG, "Redis does not count", unreachable);
+    LOG.log(System.Logger.Level.DEBUG, "Cannot update a counter in Redis", unreachable);
   }
 }

@@ -25,10 +25,10 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
 /**
- * Writes views to Redis from a thread of its own, so that whoever observes never waits for Redis.
+ * Writes cluster views to Redis on a dedicated thread, so that monitoring never waits for Redis.
  *
- * <p>A view that cannot be written is dropped: the next change, or the periodic renewal, writes a
- * newer one. So the state in Redis converges by itself once Redis is back.
+ * <p>A view that cannot be written is dropped. The next change or periodic renewal writes a newer
+ * one, so the state converges once Redis is available again.
  */
 public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private static final Logger LOG = System.getLogger(RedisLiveStore.class.getName());
@@ -37,8 +37,8 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(500);
 
   /**
-   * So long the view of a lost primary waits: its failover wants the cores, and no decision reads
-   * what is shared. The view with the new primary goes at once.
+   * How long the view of a failed primary is deferred, to leave the CPU to its failover. No
+   * decision reads shared views. The view with the new primary is written immediately.
    */
   private static final Duration FAILOVER_FIRST = Duration.ofMillis(250);
 
@@ -65,15 +65,13 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     writer.setName("share-live-state");
   }
 
-  /** Shares through the Redis at that address, in the form of {@code FAILOVER_REDIS_URL}. */
+  /** Creates a store for a URL in the form of {@code FAILOVER_REDIS_URL}. */
   public static RedisLiveStore at(
       String url, ClusterWatches watches, ThreadFactory threads, Time time) {
     return new RedisLiveStore(RedisClient.of(RedisUrl.parse(url)), watches, threads, time);
   }
 
-  /**
-   * Shares through that Redis; over TLS it trusts who signs by that file (PEM), if one is given.
-   */
+  /** Creates a store that trusts the CAs in the given PEM file, if there is one. */
   static RedisLiveStore at(
       String url,
       Optional<Path> authorities,
@@ -89,9 +87,9 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   /**
-   * Has the listener told what every observer shares, this one included, and the other one run when
-   * another instance has edited the inventory. To be called again now and then: until Redis has
-   * taken the subscription, which then outlasts its absences. Returns at once.
+   * Subscribes in the background to the views of all instances, including this one, and to the
+   * others' inventory edits. Call it periodically to retry; an established subscription survives
+   * Redis outages.
    */
   void hear(Consumer<String> listener, Runnable editedElsewhere) {
     if (hearing.compareAndSet(false, true)) {
@@ -116,14 +114,11 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
       connected = true;
     } catch (RuntimeException unreachable) {
       hearing.set(false);
-      LOG.log(Level.DEBUG, "Redis does not take the subscription yet", unreachable);
+      LOG.log(Level.DEBUG, "Cannot subscribe to Redis yet; retrying", unreachable);
     }
   }
 
-  /**
-   * Has the view written as soon as possible; an unwritten older one of the same cluster is
-   * replaced.
-   */
+  /** Queues the view for writing, replacing any unwritten view of the same cluster. */
   public void share(ClusterView view) {
     if (!view.diagnosis().kind().lost()) {
       outbox.put(view);
@@ -141,24 +136,28 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     outbox.release(cluster);
   }
 
-  /** Has the view written when nothing new waits, so that what is known does not expire. */
+  /** Queues the view at low priority, so that it does not expire. */
   void renew(ClusterView view) {
     outbox.renew(view);
   }
 
-  /** Counts by the same connections. */
+  /** Returns shared counters that use the same connections. */
   SharedCounts counts(Time clock) {
     return new RedisCounts(redis, clock);
   }
 
-  /** Tells the other instances that the inventory was edited here. Returns at once. */
+  /** Notifies the other instances of an inventory edit, without blocking. */
   void tellOfEdit() {
     threads
         .newThread(() -> {
           try {
             redis.getTopic(SharedState.INVENTORY, StringCodec.INSTANCE).publish(watches.observer());
           } catch (RuntimeException unreachable) {
-            LOG.log(Level.DEBUG, "an edit is not told: the others read it later", unreachable);
+            LOG.log(
+                Level.DEBUG,
+                "Cannot publish an inventory edit; other instances will see it at their"
+                    + " next refresh",
+                unreachable);
           }
         })
         .start();
@@ -182,9 +181,8 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
   }
 
   /**
-   * Until a ping or the subscription has come through, the next command may have to connect and
-   * take long: then it gets a thread of its own. Not after that, since a virtual thread waits
-   * behind all probes that are due, and Redis would be blamed for it.
+   * The first command may block while connecting, so it runs on its own thread. Later pings do not:
+   * a virtual thread queues behind all due probes, which would make Redis look unavailable.
    */
   private boolean ping() {
     try {
@@ -246,9 +244,10 @@ public final class RedisLiveStore implements RedisHealth, AutoCloseable {
     if (failingNow) {
       LOG.log(
           Level.WARNING,
-          "Live state is not shared with other instances: Redis cannot be written ("
+          "Live state is not shared with other instances: cannot write to Redis ("
               + why
-              + "). Watching and failover go on; check FAILOVER_REDIS_URL and the server.");
+              + "). Monitoring and failover continue. Check FAILOVER_REDIS_URL and the"
+              + " Redis server.");
     } else {
       LOG.log(Level.INFO, "Live state is shared through Redis again.");
     }

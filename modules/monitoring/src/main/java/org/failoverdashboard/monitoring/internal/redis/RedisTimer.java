@@ -18,7 +18,9 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Turns;
 
-/** Starts and ends sharing with the application, and renews what is shared before it expires. */
+/**
+ * Starts and stops Redis sharing with the application, and renews shared views before they expire.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -26,7 +28,7 @@ import org.failoverdashboard.regions.api.time.Turns;
 public class RedisTimer {
   private static final int TURNS = 20;
 
-  /** Each cluster has its turn three times before what is shared of it expires. */
+  /** Each cluster's view is renewed three times per time to live. */
   private static final long RENEW_EVERY_MS = SharedState.TIME_TO_LIVE.toMillis() / 3 / TURNS;
 
   @Inject private RedisLiveStore store;

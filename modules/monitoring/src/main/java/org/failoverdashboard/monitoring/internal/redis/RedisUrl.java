@@ -11,7 +11,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where Redis is and how to sign in, from one line of configuration:
+ * A parsed Redis connection URL, in one of these forms:
  *
  * <pre>
  * redis://[[user]:password@]host[:port][/database]          one server; rediss:// with TLS
@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
  * cluster://[[user]:password@]host[:port],...                Redis Cluster
  * </pre>
  *
- * <p>{@code ?tls=true} asks for TLS with Sentinel and Cluster. An IPv6 address in brackets can
- * stand only alone; in a list use host names.
+ * <p>{@code ?tls=true} enables TLS with Sentinel and Cluster. An IPv6 address in brackets is
+ * allowed only for a single server; in a list use host names.
  *
  * @param user null for Redis's default user
- * @param password of Redis itself, also behind Sentinels, which are asked without one; null when
- *     none is asked for
- * @param database its number; 0 but where one server is told another
- * @param master the name the Sentinels know it by; null without Sentinels
+ * @param password for the Redis servers, never sent to Sentinels; null if there is none
+ * @param database the database number; always 0 with Sentinel and Cluster
+ * @param master the Sentinel master name; null without Sentinels
  */
 record RedisUrl(
     Topology topology,
@@ -46,7 +45,7 @@ record RedisUrl(
   }
 
   /**
-   * @throws IllegalArgumentException with a sentence for the administrator, without the password
+   * @throws IllegalArgumentException with a message for the administrator that omits the password
    */
   static RedisUrl parse(String text) {
     URI uri = uri(text);
@@ -56,11 +55,11 @@ record RedisUrl(
       case "redis", "rediss" -> of(Topology.SINGLE, tls, uri);
       case "sentinel" -> of(Topology.SENTINEL, tls, uri);
       case "cluster" -> of(Topology.CLUSTER, tls, uri);
-      default -> throw wrong("begins with none of redis://, rediss://, sentinel://, cluster://");
+      default -> throw wrong("must start with redis://, rediss://, sentinel:// or cluster://");
     };
   }
 
-  /** The servers as Redisson wants them named. */
+  /** Returns the server addresses in Redisson's format. */
   List<String> addresses() {
     String scheme = tls ? "rediss://" : "redis://";
     return servers.stream().map(server -> scheme + server).toList();
@@ -74,7 +73,7 @@ record RedisUrl(
   private static RedisUrl of(Topology topology, boolean tls, URI uri) {
     String authority = uri.getRawAuthority();
     if (authority == null) {
-      throw wrong("names no host");
+      throw wrong("has no host");
     }
     int at = authority.lastIndexOf('@');
     if (at < 0 && uri.toString().contains("@")) {
@@ -87,7 +86,7 @@ record RedisUrl(
             .map(server -> server(server, port))
             .toList();
     if (topology == Topology.SINGLE && servers.size() > 1) {
-      throw wrong("names several servers: say sentinel:// or cluster://");
+      throw wrong("lists several servers, which requires sentinel:// or cluster://");
     }
     return new RedisUrl(
         topology,
@@ -107,8 +106,8 @@ record RedisUrl(
           ? new HostPort(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)))
           : new HostPort(text, defaultPort);
     } catch (IllegalArgumentException notAnAddress) {
-      // What stands there may be a password that lacks its @.
-      throw wrong("names a server that is not host:port");
+      // Do not quote the text: it may be a password whose @ is missing.
+      throw wrong("has a server address that is not host:port");
     }
   }
 
@@ -120,8 +119,8 @@ record RedisUrl(
     if (topology == Topology.CLUSTER || !path.matches("\\d{1,6}")) {
       throw wrong(
           topology == Topology.CLUSTER
-              ? "names a database, and a Redis Cluster has the one with number 0 alone"
-              : "has something after the host that is no database's number");
+              ? "selects a database, but Redis Cluster supports only database 0"
+              : "has an invalid database number after the host");
     }
     return Integer.parseInt(path);
   }
@@ -134,7 +133,7 @@ record RedisUrl(
     return path.substring(1);
   }
 
-  /** As redis-cli reads it: a plus is a plus, and no space as in a form. */
+  /** Decodes like redis-cli: a plus sign is not a space. */
   private static @Nullable String decoded(String text) {
     return text.isEmpty()
         ? null
@@ -146,7 +145,9 @@ record RedisUrl(
       return new URI(text.strip());
     } catch (URISyntaxException malformed) {
       throw wrong(
-          "is no URL: character " + (malformed.getIndex() + 1) + " must be percent-encoded");
+          "is not a valid URL: character "
+              + (malformed.getIndex() + 1)
+              + " must be percent-encoded");
     }
   }
 

@@ -28,10 +28,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
- * What one observer tells the others about one cluster, as JSON: its view, and which nodes it
- * cannot use.
+ * The JSON message in which an instance shares its view of a cluster and its failed probes.
  *
- * @param at when it was written, by the observer's wall clock
+ * @param at when it was written, on the instance's wall clock
  */
 record SharedDocument(String observer, Instant at, ClusterView view, List<Unusable> unusable) {
   private static final JsonMapper JSON =
@@ -48,9 +47,9 @@ record SharedDocument(String observer, Instant at, ClusterView view, List<Unusab
           .build();
 
   /**
-   * A node that the observer cannot use.
+   * A node that the instance cannot probe.
    *
-   * @param since when that began, by the observer's wall clock
+   * @param since when the failure began, on the instance's wall clock
    */
   record Unusable(NodeId node, FailureKind kind, Instant since) {}
 
@@ -68,7 +67,7 @@ record SharedDocument(String observer, Instant at, ClusterView view, List<Unusab
     try {
       return JSON.writeValueAsString(this);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("a view that is no JSON", impossible);
+      throw new IllegalStateException("Cannot serialize a cluster view", impossible);
     }
   }
 
@@ -81,10 +80,9 @@ record SharedDocument(String observer, Instant at, ClusterView view, List<Unusab
   }
 
   /**
-   * Reads one as far as it is needed: another version of the program may say more, or know kinds
-   * that this one does not.
+   * Parses only the fields needed, because other versions may add fields or enum values.
    *
-   * @throws IllegalArgumentException when it is no such document
+   * @throws IllegalArgumentException if the message is malformed
    */
   static Sight sight(String json) {
     try {
@@ -102,7 +100,7 @@ record SharedDocument(String observer, Instant at, ClusterView view, List<Unusab
           unusable(document.path("unusable"), names),
           Duration.ZERO);
     } catch (JsonProcessingException | DateTimeParseException malformed) {
-      throw new IllegalArgumentException("not what an observer tells", malformed);
+      throw new IllegalArgumentException("Malformed cluster view message", malformed);
     }
   }
 

@@ -11,20 +11,20 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
 /**
- * How the live state is laid out in Redis.
+ * Defines the Redis keys and topics of the live state, and writes to them.
  *
  * <ul>
- *   <li>{@code failover:view:{cluster}:observer}: the newest {@link SharedDocument}, which expires
- *       when its observer no longer renews it;
- *   <li>{@code failover:observers:{cluster}}: names of those who see the cluster, scored with the
- *       time of their last writing in ms since 1970;
- *   <li>{@code failover:changes}: a topic; each message is a {@link SharedDocument};
- *   <li>{@code failover:inventory}: a topic; each message names the observer whose instance edited
- *       the inventory, so that the others forget what they remember of it.
+ *   <li>{@code failover:view:{cluster}:observer}: the latest {@link SharedDocument}, which expires
+ *       unless its instance renews it;
+ *   <li>{@code failover:observers:{cluster}}: the instances that monitor the cluster, scored by
+ *       their last write in epoch milliseconds;
+ *   <li>{@code failover:changes}: a topic of {@link SharedDocument} messages;
+ *   <li>{@code failover:inventory}: a topic whose messages name an instance that edited the
+ *       inventory, so that the others refresh it.
  * </ul>
  *
- * <p>The cluster's id is the hash tag: in Redis Cluster all keys of one cluster share a slot, and
- * are written in one transaction.
+ * <p>The cluster id is the hash tag, so that in Redis Cluster all its keys share a slot and can be
+ * written in one transaction.
  */
 final class SharedState {
   static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
@@ -42,9 +42,9 @@ final class SharedState {
   }
 
   /**
-   * Writes and announces, all or nothing.
+   * Stores and publishes a view atomically.
    *
-   * @throws org.redisson.client.RedisException when Redis does not answer in time
+   * @throws org.redisson.client.RedisException if Redis does not respond in time
    */
   static void write(RedissonClient redis, SharedDocument document) {
     ClusterId cluster = document.view().id();

@@ -20,9 +20,8 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
- * The way to the control of the lab on this machine, as its file says it: a port on the loopback
- * address and a token. The file is read for every request: the lab writes it when it is up, and
- * another one when it starts again.
+ * An HTTP client for the control endpoint of the local lab. It reads the loopback port and token
+ * from a file on every request, because the lab rewrites the file at each start.
  */
 final class LabLine {
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -32,18 +31,18 @@ final class LabLine {
   private final HttpClient http = HttpClient.newBuilder().connectTimeout(LIMIT).build();
 
   /**
-   * @param file which the lab writes, readable by its owner alone
+   * @param file written by the lab and readable only by its owner
    */
   LabLine(Path file) {
     this.file = file;
   }
 
-  /** By the lab's {@code cluster/node} where observers reach it: {@code 127.0.0.1:5432}. */
+  /** Returns each lab node's monitoring address by {@code cluster/node}. */
   Map<String, String> addresses() throws LabRefusedException {
     try {
       return JSON.readValue(send("GET", "addresses", Map.of()), new TypeReference<>() {});
     } catch (IOException e) {
-      throw new LabRefusedException("The lab answered what nobody understands.", e);
+      throw new LabRefusedException("The lab returned a malformed response.", e);
     }
   }
 
@@ -69,10 +68,12 @@ final class LabLine {
       }
       return answer.body();
     } catch (IOException e) {
-      throw new LabRefusedException("The lab does not answer: is it still running?", e);
+      throw new LabRefusedException(
+          "The lab is not responding. Check that it is still running.", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LabRefusedException("The lab was not waited for: the program is stopping.", e);
+      throw new LabRefusedException(
+          "The request to the lab was interrupted because Failover Dashboard is stopping.", e);
     }
   }
 
@@ -82,7 +83,7 @@ final class LabLine {
         .collect(Collectors.joining("&", "?", ""));
   }
 
-  /** The lab does not answer, or not as asked; the message is a sentence for people. */
+  /** Signals that a request to the lab failed. The message is for users. */
   static final class LabRefusedException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -16,15 +16,15 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lab's network, where there is a lab.
+ * Injects simulated faults into the lab's network, if there is a lab.
  *
- * <p>Invariant: a node is the lab's only when the lab itself names the address under which the
- * inventory has it; that a cluster bears the same name is not enough.
+ * <p>Invariant: a node belongs to the lab only if the lab reports its inventory address. A matching
+ * cluster name is not enough.
  */
 final class LabNetwork {
   private static final Duration REMEMBERED = Duration.ofSeconds(5);
 
-  /** What the lab last said of its nodes, and when. */
+  /** The cached node addresses of the lab. */
   private record Known(Map<String, String> nodeByAddress, long atNanos) {}
 
   private final @Nullable LabLine line;
@@ -45,7 +45,7 @@ final class LabNetwork {
     return labName(cluster, node).isPresent();
   }
 
-  /** These places, each told whether it happens for real. */
+  /** Returns the places, with those in the lab marked as real. */
   List<Place> told(List<Place> places) {
     return places.stream()
         .map(it ->
@@ -59,7 +59,7 @@ final class LabNetwork {
   }
 
   /**
-   * @throws LabRefusedException when some of it could not be begun; the rest has
+   * @throws LabRefusedException if a fault could not be injected; earlier ones stay active
    */
   void begin(Simulation simulation, Duration lasting) throws LabRefusedException {
     for (Place place : simulation.places()) {
@@ -69,7 +69,7 @@ final class LabNetwork {
     }
   }
 
-  /** The lab ends it by itself, too; so a lab that does not answer does no harm. */
+  /** Removes the faults. They also expire in the lab, so a failure here is harmless. */
   void end(Simulation simulation) throws LabRefusedException {
     for (Place place : simulation.places()) {
       if (line != null && place.real()) {
@@ -82,7 +82,7 @@ final class LabNetwork {
       throws LabRefusedException {
     String[] lab =
         labName(place.cluster(), place.node())
-            .orElseThrow(() -> new LabRefusedException("The lab has no " + place.node() + "."))
+            .orElseThrow(() -> new LabRefusedException("The lab has no node " + place.node() + "."))
             .split("/", 2);
     Map<String, String> parameters = new HashMap<>();
     parameters.put("id", id(simulation, place));
@@ -130,7 +130,7 @@ final class LabNetwork {
         line.addresses().forEach((name, address) -> nodes.put(address, name));
       }
     } catch (LabRefusedException notUp) {
-      // Then nothing can happen in it.
+      // No fault can be injected while the lab is down.
       nodes.clear();
     }
     known = new Known(Map.copyOf(nodes), now);

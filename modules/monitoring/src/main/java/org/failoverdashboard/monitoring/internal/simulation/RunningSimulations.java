@@ -33,8 +33,8 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What is simulated now. The control database says it for all observers; each reads it once a
- * second, and whoever started something on the lab's network sees to it that it ends there.
+ * Manages the running fault simulations. They are stored in the control database, which each
+ * instance reads once per second. An instance removes the faults that it injected into its lab.
  */
 final class RunningSimulations implements Simulations {
   private static final System.Logger LOG = System.getLogger(RunningSimulations.class.getName());
@@ -42,17 +42,16 @@ final class RunningSimulations implements Simulations {
   private static final int MOST = 20;
 
   /**
-   * In a lab a standby asks its silent primary for a word after 5 s and ends the stream after 10 s
-   * (half of, and all of, {@code wal_receiver_timeout}): an answer that is much later than this
-   * would make an outage of the lag.
+   * A lab standby requests a keepalive after 5 s and disconnects after 10 s ({@code
+   * wal_receiver_timeout}), so much more lag would cause an outage.
    */
   private static final Duration MOST_REAL_LAG = Duration.ofSeconds(3);
 
   /**
-   * What it needs.
+   * The dependencies of the service.
    *
-   * @param events takes what happened
-   * @param changed is called when another simulation runs than before
+   * @param events receives the events to record
+   * @param changed called when the set of running simulations changes
    */
   record Surroundings(
       ControlDatabase control,
@@ -98,7 +97,7 @@ final class RunningSimulations implements Simulations {
     if (wanted.lag().compareTo(MOST_REAL_LAG) > 0 && places.stream().anyMatch(Place::real)) {
       throw new InvalidInputException(
           "lag_ms",
-          "must be at most %d ms in a lab, whose standbys take more for an outage, was %d"
+          "must be at most %d ms in a lab, because more lag disconnects its standbys, was %d"
               .formatted(MOST_REAL_LAG.toMillis(), wanted.lag().toMillis()));
     }
     UUID id = around.ids().next();
@@ -106,11 +105,11 @@ final class RunningSimulations implements Simulations {
         asking(() -> store.begin(id, wanted, places, by, MOST))
             .orElseThrow(() ->
                 new InventoryConflictException(
-                    "", MOST + " simulations run already; stop one of them first."));
-    // Known before it happens, so that what follows from it is told as its doing.
+                    "", MOST + " simulations are already running. Stop one first."));
+    // Register the simulation first, so that its effects are attributed to it.
     refresh();
     begin(begun, wanted.lasting());
-    tell(begun, "simulation.started", by, begun.words() + " is simulated, " + begun.manner());
+    tell(begun, "simulation.started", by, begun.words() + " is simulated; " + begun.manner());
     return begun;
   }
 
@@ -129,7 +128,8 @@ final class RunningSimulations implements Simulations {
   public void stop(UUID id, Actor by) {
     Simulation ended =
         asking(() -> store.end(id, End.STOPPED))
-            .orElseThrow(() -> new NotInInventoryException("No simulation " + id + " runs."));
+            .orElseThrow(
+                () -> new NotInInventoryException("Simulation " + id + " is not running."));
     ended(ended, by, "was stopped");
     refresh();
   }
@@ -147,19 +147,17 @@ final class RunningSimulations implements Simulations {
     return count;
   }
 
-  /** Ends what has run out, and takes over what the others began and ended. */
+  /** Ends expired simulations and loads the changes made by other instances. */
   void refresh() {
     refreshing.lock();
     try {
       if (around.control().migrated()) {
-        store
-            .endOverdue()
-            .forEach(it -> ended(it, Actor.observer(around.observer()), "ended: its time was up"));
+        store.endOverdue().forEach(it -> ended(it, Actor.observer(around.observer()), "expired"));
         takeOver(store.running());
       }
     } catch (SQLException notNow) {
-      // It says how it stands with the control database elsewhere.
-      LOG.log(DEBUG, "Simulations cannot be read now", notNow);
+      // An outage of the control database is reported elsewhere.
+      LOG.log(DEBUG, "Cannot read the running simulations", notNow);
       takeOver(running.stream().filter(it -> it.endsAt().isAfter(around.time().now())).toList());
     } finally {
       refreshing.unlock();
@@ -187,7 +185,10 @@ final class RunningSimulations implements Simulations {
     try {
       lab.end(simulation);
     } catch (LabRefusedException refused) {
-      LOG.log(WARNING, "A simulation could not be ended in the lab, which ends it itself", refused);
+      LOG.log(
+          WARNING,
+          "Cannot stop a simulation in the lab; it will expire there automatically",
+          refused);
     }
   }
 
@@ -221,7 +222,7 @@ final class RunningSimulations implements Simulations {
     try {
       return question.ask();
     } catch (SQLException e) {
-      throw new ControlDatabaseException("The control database does not answer now.", e);
+      throw new ControlDatabaseException("The control database is unavailable.", e);
     }
   }
 }

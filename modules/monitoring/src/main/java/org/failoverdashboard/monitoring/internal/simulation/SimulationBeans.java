@@ -19,13 +19,13 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Offers simulations for injection. */
+/** CDI producer for the fault simulation service. */
 @ApplicationScoped
 class SimulationBeans {
   @Resource(lookup = "jdbc/control", shareable = false)
   private DataSource database;
 
-  /** A lab sets {@code FAILOVER_LAB_CONTROL} for the program that it starts; nobody else does. */
+  /** {@code FAILOVER_LAB_CONTROL} is set only for an instance that a lab starts. */
   @Produces
   @Singleton
   @Typed({RunningSimulations.class, Simulations.class})

@@ -17,20 +17,20 @@ import org.failoverdashboard.monitoring.domain.SimulationCheck.Wanted;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Simulations in the control database, which knows for all observers what runs. */
+/** Stores fault simulations in the control database, where all instances can see them. */
 final class SimulationStore {
-  /** Why one ended. */
+  /** Why a simulation ended. */
   enum End {
     STOPPED,
     RAN_OUT,
-    /** It could not be begun. */
+    /** It could not be started. */
     FAILED
   }
 
   private static final String COLUMNS =
       " id, fault, target, lag_ms, started_at, ends_at, by_kind, by_name, reason, places ";
 
-  /** Not one more than may run; counted as if nobody else began at the same time. */
+  /** Enforces the limit on running simulations, except against concurrent inserts. */
   private static final String INSERT =
       """
       insert into simulation (id, fault, target, lag_ms, places, reason, by_kind, by_name, ends_at)
@@ -43,7 +43,7 @@ final class SimulationStore {
   private static final String RUNNING =
       "select" + COLUMNS + "from simulation where ended_at is null order by id desc";
 
-  /** Of several observers one ends it: the others find no row. */
+  /** Only one instance ends a simulation; the others update no row. */
   private static final String END =
       """
       update simulation set ended_at = clock_timestamp(), ended_as = ?
@@ -68,7 +68,7 @@ final class SimulationStore {
     this.database = database;
   }
 
-  /** Records that it begins; empty when so many run already. */
+  /** Records a new simulation; empty if the limit is reached. */
   Optional<Simulation> begin(
       UUID id, Wanted wanted, List<Simulation.Place> places, Actor by, int most)
       throws SQLException {
@@ -88,17 +88,17 @@ final class SimulationStore {
         .findFirst();
   }
 
-  /** The newest first. */
+  /** Returns the running simulations, newest first. */
   List<Simulation> running() throws SQLException {
     return ask(RUNNING);
   }
 
-  /** Empty when it did not run. */
+  /** Ends a simulation; empty if it was not running. */
   Optional<Simulation> end(UUID id, End end) throws SQLException {
     return ask(END, end.name(), id).stream().findFirst();
   }
 
-  /** Ends those whose time is up; returns those that were not ended before. */
+  /** Ends the expired simulations and returns those that this call ended. */
   List<Simulation> endOverdue() throws SQLException {
     return ask(RAN_OUT);
   }
@@ -113,7 +113,7 @@ final class SimulationStore {
         row.getObject("id", UUID.class),
         SimulatedFault.valueOf(row.getString("fault")),
         SimulationTarget.of(target)
-            .orElseThrow(() -> new SQLException("no target of a simulation: " + target)),
+            .orElseThrow(() -> new SQLException("Invalid stored simulation target: " + target)),
         Duration.ofMillis(row.getLong("lag_ms")),
         Sql.instant(row, "started_at"),
         Sql.instant(row, "ends_at"),
@@ -126,7 +126,7 @@ final class SimulationStore {
     try {
       return JSON.writeValueAsString(places);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("places are always JSON", impossible);
+      throw new IllegalStateException("Cannot serialize the nodes of a simulation", impossible);
     }
   }
 
@@ -134,7 +134,7 @@ final class SimulationStore {
     try {
       return JSON.readValue(json, new TypeReference<>() {});
     } catch (JsonProcessingException e) {
-      throw new SQLException("the places of a simulation cannot be read", e);
+      throw new SQLException("Cannot read the stored nodes of a simulation", e);
     }
   }
 }

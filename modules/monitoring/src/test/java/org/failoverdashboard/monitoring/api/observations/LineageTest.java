@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LineageTest {
   @Test
-  void aHistoryFileIsRead() {
+  void parsesHistoryFile() {
     String file = "1\t0/3000060\tno recovery target specified\n\n2\t0/5000000\tbefore 2026-01-01\n";
 
     assertThat(TimelineHistory.parse(3, file))
@@ -24,7 +24,9 @@ class LineageTest {
     assertThat(TimelineHistory.parse(1, "").ended()).isEmpty();
   }
 
-  /** A way is written as its ended timelines with their ends, then where it stands. */
+  /**
+   * A lineage is written as its ancestor timelines with switch points, then its current position.
+   */
   @ParameterizedTest(name = "{0} and {1}: {2}")
   @CsvSource({
     "1@50,           1@90,           one",
@@ -39,7 +41,7 @@ class LineageTest {
     "1@60 2@80 4@90, 1@60 2@80 3@95, 2@80",
     "5@90,           1@60 2@95,      0@0"
   })
-  void waysPartWhereOneLeftTheOther(String one, String other, String expected) {
+  void findsDivergencePoint(String one, String other, String expected) {
     Optional<Lineage.Fork> fork =
         expected.equals("one") ? Optional.empty() : Optional.of(fork(step(expected)));
 

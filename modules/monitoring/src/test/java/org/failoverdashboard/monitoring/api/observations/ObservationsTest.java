@@ -20,7 +20,7 @@ class ObservationsTest {
   private final Scene scene = Scene.healthy("eu", "us", "ap");
 
   @Test
-  void aNodeIsUnusableSinceTheFirstLookThatFailed() {
+  void outageStartsAtFirstFailedProbe() {
     scene.at(100).fails("us", FailureKind.CONNECTION_LOST);
     scene.at(200).fails("us", FailureKind.REFUSED);
 
@@ -33,7 +33,7 @@ class ObservationsTest {
   }
 
   @Test
-  void anAnswerMakesItUsableAgain() {
+  void successfulProbeEndsOutage() {
     scene.at(100).fails("us", FailureKind.REFUSED);
     scene.at(200).answers("us", standbyOf("eu", "0/1000"));
 
@@ -44,14 +44,14 @@ class ObservationsTest {
   }
 
   @Test
-  void anAnswerBeforeAFailureIsNoAnswerSince() {
+  void responseDoesNotCountAfterLaterFailure() {
     scene.at(200).answers("us", standbyOf("eu", "0/1000")).at(300).fails("us", FailureKind.REFUSED);
 
     assertThat(scene.seen("us").answeredSince(Scene.nanos(100))).isFalse();
   }
 
   @Test
-  void whatAStandbyHeardLastIsKeptWhenItsReceiverEnds() {
+  void lastWalMessageIsKeptWhenReceiverStops() {
     scene.at(1_000).answers("us", standbyOf("eu", "0/1000", Duration.ofMillis(300)));
     scene.at(1_100).answers("us", disconnectedStandby("0/1000"));
     scene.at(1_200).fails("us", FailureKind.REFUSED);
@@ -61,7 +61,7 @@ class ObservationsTest {
   }
 
   @Test
-  void hearingNeverGoesBackInTime() {
+  void lastWalMessageTimeNeverDecreases() {
     scene.at(1_000).answers("us", standbyOf("eu", "0/1000", Duration.ZERO));
     scene.at(1_100).answers("us", standbyOf("eu", "0/1000", Duration.ofMillis(200)));
 
@@ -69,7 +69,7 @@ class ObservationsTest {
   }
 
   @Test
-  void aNodeThatNeverStreamedHeardNothing() {
+  void nodeThatNeverStreamedHasNoWalMessage() {
     scene.at(1_000).answers("eu", disconnectedStandby("0/1000"));
 
     assertThat(scene.seen("eu").lastHeard()).isNull();
@@ -77,7 +77,7 @@ class ObservationsTest {
   }
 
   @Test
-  void observationsOfOtherNodesStayAsTheyAre() {
+  void probeLeavesOtherNodesUnchanged() {
     NodeObservations before = scene.seen("ap");
     scene.at(100).fails("us", FailureKind.REFUSED);
 
@@ -85,7 +85,7 @@ class ObservationsTest {
   }
 
   @Test
-  void primaryAndOthersFollowWhoIsPublished() {
+  void primaryAndOthersFollowPublishedPrimary() {
     assertThat(names(scene.seen())).containsExactly("us", "ap");
     scene.published("ap");
     assertThat(names(scene.seen())).containsExactly("eu", "us");
@@ -95,7 +95,7 @@ class ObservationsTest {
   }
 
   @Test
-  void aChangedInventoryKeepsWhatWasSeenOfNodesThatStay() {
+  void inventoryChangeKeepsObservationsOfRemainingNodes() {
     scene.with(Scene.cluster("eu", "us", "sa"));
 
     assertThat(scene.seen("us").current()).isPresent();
@@ -104,7 +104,7 @@ class ObservationsTest {
   }
 
   @Test
-  void aStandbyThatIsPublishedIsLookedAtAnew() {
+  void publishingStandbyInvalidatesItsCurrentState() {
     Cluster cluster = scene.seen().cluster();
 
     scene.with(cluster.in(cluster.term() + 1, scene.seen("us").node().id()));
@@ -114,19 +114,19 @@ class ObservationsTest {
   }
 
   @Test
-  void anObservationGrowsStale() {
+  void observationBecomesStaleAfterLimit() {
     Duration limit = scene.seen().staleAfter();
 
     assertThat(scene.seen("us").stale(limit, Scene.nanos(limit.toMillis()))).isFalse();
     assertThat(scene.seen("us").stale(limit, Scene.nanos(limit.toMillis() + 1))).isTrue();
     assertThat(limit)
-        .as("longer than two looks at a silent host")
+        .as("longer than two probes of an unresponsive host")
         .isGreaterThan(Duration.ofSeconds(4));
   }
 
-  /** Each server of Debian's calls itself by the name of its cluster, such as 15/main. */
+  /** On Debian, every server uses its cluster name, such as 15/main. */
   @Test
-  void aReceiverIsKnownByItsNameUnlessOthersBearItToo() {
+  void matchesReceiverByApplicationNameUnlessShared() {
     scene.answers("us", reporting("15/main", standbyOf("eu", "0/1000")));
     scene.answers("eu", primary("0/1000", sender("15/MAIN", "async", null)));
     assertThat(scene.seen().sends(scene.seen("eu"), scene.seen("us"))).isTrue();
@@ -137,16 +137,16 @@ class ObservationsTest {
   }
 
   @Test
-  void aReceiverMayAlsoBearItsNodesName() {
+  void matchesReceiverByNodeName() {
     scene.answers("us", reporting("15/main", standbyOf("eu", "0/1000")));
     scene.answers("eu", primary("0/1000", sender("us", "async", null)));
 
     assertThat(scene.seen().sends(scene.seen("eu"), scene.seen("us"))).isTrue();
   }
 
-  /** As after an operator had it confirm alone, and named its standbys again. */
+  /** For example, an operator disabled synchronous replication and then enabled it again. */
   @Test
-  void commitsWaitOnlySinceStandbysHoldWhatWasConfirmedBefore() {
+  void newSynchronousSettingIsPendingUntilStandbysCatchUp() {
     String names = "ANY 1 (us, ap)";
     scene.at(100).answers("eu", synchronousPrimary("0/3000", names, holding("us", "0/1000")));
     assertThat(waitsSince()).isEqualTo(Lsn.parse("0/3000"));
@@ -158,9 +158,9 @@ class ObservationsTest {
     assertThat(waitsSince()).isNull();
   }
 
-  /** They may have been named a moment before this observer was started. */
+  /** The setting may have changed just before this instance started. */
   @Test
-  void ofAPrimaryThatWasNeverSeenNobodyKnowsSinceWhenCommitsWait() {
+  void firstObservedSynchronousSettingIsPendingUntilConfirmed() {
     String names = "ANY 1 (us, ap)";
     Scene lately =
         Scene.of("eu", "us", "ap")
@@ -173,7 +173,7 @@ class ObservationsTest {
   }
 
   @Test
-  void aFenceThatIsLiftedChangesNotSinceWhenCommitsWait() {
+  void fencingAndUnfencingDoNotCountAsSettingChange() {
     String names = "ANY 1 (us, ap)";
     Scene lately =
         Scene.of("eu", "us", "ap")

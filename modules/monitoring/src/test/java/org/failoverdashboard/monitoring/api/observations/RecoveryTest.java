@@ -28,7 +28,7 @@ class RecoveryTest {
     ", '', false",
     ", , false"
   })
-  void isCompleteOnceItsOwnWalIsReplayed(
+  void isCompleteOnceLocalWalIsReplayed(
       @Nullable String received, @Nullable String startup, boolean complete) {
     Lsn end = received == null ? null : Lsn.parse(received);
 
@@ -47,17 +47,15 @@ class RecoveryTest {
     ", 0, 0/20000000, it has more than 256 MB of WAL to replay",
     ", 0, 0/1000,"
   })
-  void whatHoldsAPromotionUpIsNamed(
+  void namesCauseOfPromotionDelay(
       @Nullable String startup, String delay, String received, @Nullable String heldUpBy) {
     assertThat(Recovery.of(Lsn.parse(received), Lsn.parse("0/1000"), startup, delay).heldUpBy())
         .isEqualTo(heldUpBy);
   }
 
-  /**
-   * The rest of a record that was cut off there is of no use, and goes when the server restarts.
-   */
+  /** A partial record is useless and is discarded on restart. */
   @Test
-  void whatWasReceivedUpToTheEndOfAPageMayBreakOffInARecord() {
+  void usesReplayPositionWhenReceivedWalEndsAtPageBoundary() {
     assertThat(held("0/4000", "0/3F00")).isEqualTo(Lsn.parse("0/3F00"));
     assertThat(held("0/4010", "0/3F00")).isEqualTo(Lsn.parse("0/4010"));
   }
@@ -67,7 +65,7 @@ class RecoveryTest {
   }
 
   @Test
-  void whatAStandbyHeldOnceItStillHas() {
+  void remembersHighestReportedPosition() {
     Scene scene = Scene.healthy("eu", "us");
     scene.answers("us", recovering(standbyOf("eu", "0/2010"), at("0/2010")));
     scene.answers("us", recovering(standbyOf("eu", "0/1010"), at("0/1010")));
@@ -78,10 +76,9 @@ class RecoveryTest {
   }
 
   /**
-   * Where each server calls itself walreceiver. Of {@code us} and {@code ap} only the first
-   * streamed, and confirmed 0/3000.
+   * Both standbys are named walreceiver. Only {@code us} was streaming, and it confirmed 0/3000.
    *
-   * @param usNow where it stands now; empty when it does not answer
+   * @param usNow its current position; null if it does not respond
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
@@ -89,7 +86,7 @@ class RecoveryTest {
     "it came back with less, 0/2800, 0/3000, 0/3000",
     "it is away, , 0/3000, 0/3000"
   })
-  void whatOneOfSeveralOfANameConfirmedIsMissedUnlessItHoldsIt(
+  void walConfirmedUnderSharedNameIsExpectedUnlessAnotherStandbyHasIt(
       String where, @Nullable String usNow, String apHeld, String usHeld) {
     Lsn at = Lsn.parse("0/3000");
     Scene scene =
@@ -119,7 +116,7 @@ class RecoveryTest {
   }
 
   @Test
-  void aCutStandbyKeepsTheNameUnderWhichItReported() {
+  void detachedStandbyKeepsApplicationName() {
     Scene scene = Scene.healthy("eu", "us");
     assertThat(scene.seen().others().getFirst().receiverName()).isEqualTo("us");
 
@@ -129,9 +126,9 @@ class RecoveryTest {
     assertThat(scene.seen().reportingAs("DB_US")).hasSize(1);
   }
 
-  /** Only its receiver tells it, and that one is about to connect. */
+  /** Only a connected receiver reports that name. */
   @Test
-  void aNameFromAServiceFileIsKept() {
+  void nameFromServiceFileIsKept() {
     Scene scene = Scene.healthy("eu", "us");
     scene.answers("us", reporting("db_us", standbyOf("eu", "0/1000")));
     scene.answers("us", reporting(null, standbyOf("eu", "0/1000")));

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Servers of Debian's, which all call themselves 15/main. */
+/** Tests cascade detection among standbys that share a name, such as Debian's 15/main. */
 class SharedNameTest {
   /**
    * @param lists how many receivers of that name each standby lists
@@ -23,7 +23,7 @@ class SharedNameTest {
     "2, b=1 c=0 d=0, c, unknown",
     "1, b=1 c=1 d=0, d, unknown"
   })
-  void whoeverTooManyListsAreForStreamsFromAStandby(
+  void infersCascadingFromReceiverCounts(
       long primary, String lists, String standby, String cascades) {
     Map<String, Long> standbys =
         Arrays.stream(lists.split(" "))

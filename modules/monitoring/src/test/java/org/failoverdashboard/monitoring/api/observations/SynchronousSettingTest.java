@@ -23,7 +23,7 @@ class SynchronousSettingTest {
           anyone               | 1 | anyone
           "nobody, ANY 1 (a, ""b"")" | 1 | nobody, any 1 (a, "b")
           """)
-  void isReadAsPostgresqlReadsIt(String setting, int needed, String names) {
+  void parsesSettingLikePostgresql(String setting, int needed, String names) {
     SynchronousSetting read = SynchronousSetting.of(setting);
 
     assertThat(read.needed()).isEqualTo(needed);
@@ -32,7 +32,7 @@ class SynchronousSettingTest {
   }
 
   @Test
-  void emptyWaitsForNobody() {
+  void emptySettingRequiresNoStandby() {
     assertThat(SynchronousSetting.of(" ")).isEqualTo(new SynchronousSetting(0, List.of()));
   }
 }

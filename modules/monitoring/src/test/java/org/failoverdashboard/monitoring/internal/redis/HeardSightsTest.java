@@ -22,7 +22,7 @@ class HeardSightsTest {
   private final HeardSights sights = new HeardSights("one", told::add, time);
 
   @Test
-  void knowsWhatAnotherObserverSees() {
+  void storesViewOfAnotherInstance() {
     scene.at(100).fails("us", FailureKind.REFUSED);
 
     sights.heard(document("two"));
@@ -36,7 +36,7 @@ class HeardSightsTest {
   }
 
   @Test
-  void tellsOnlyWhatChangedHoweverOftenItIsSaid() {
+  void notifiesOnlyOnChange() {
     sights.heard(document("two"));
     sights.heard(document("two"));
     scene.at(100).fails("us", FailureKind.REFUSED);
@@ -47,7 +47,7 @@ class HeardSightsTest {
   }
 
   @Test
-  void passesOverItselfAndWhatItCannotRead() {
+  void ignoresOwnAndMalformedMessages() {
     sights.heard(document("one"));
     sights.heard("{\"observer\":\"two\"}");
     sights.heard("no JSON");
@@ -57,14 +57,14 @@ class HeardSightsTest {
   }
 
   @Test
-  void readsKindsThatItDoesNotKnowAsUnknown() {
+  void mapsUnrecognizedDiagnosisToUnknown() {
     sights.heard(document("two").replace(diagnosis().kind().name(), "BEWITCHED"));
 
     assertThat(sights.all().getFirst().diagnosis()).isEqualTo(Diagnosis.Kind.UNKNOWN);
   }
 
   @Test
-  void forgetsAnObserverThatSaysNothingAnyMore() {
+  void expiresViewThatIsNotRenewed() {
     sights.heard(document("two"));
     time.pass(Duration.ofSeconds(10));
 

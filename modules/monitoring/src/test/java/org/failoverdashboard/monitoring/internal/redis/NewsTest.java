@@ -17,14 +17,14 @@ class NewsTest {
   private final News news = new News();
 
   @Test
-  void whatIsSaidForTheFirstTimeOrDiffersIsNews() {
+  void detectsFirstViewAndChangedDiagnosisOrTerm() {
     assertThat(news.in(view(1, Diagnosis.Kind.HEALTHY, "one"))).isTrue();
     assertThat(news.in(view(1, Diagnosis.Kind.DEGRADED, "one"))).isTrue();
     assertThat(news.in(view(2, Diagnosis.Kind.DEGRADED, "one"))).isTrue();
   }
 
   @Test
-  void anotherSentenceOrNumberIsNot() {
+  void ignoresChangedEvidence() {
     news.in(view(1, Diagnosis.Kind.HEALTHY, "one"));
 
     assertThat(news.in(view(1, Diagnosis.Kind.HEALTHY, "another"))).isFalse();

@@ -29,7 +29,7 @@ class OutboxTest {
   }
 
   @Test
-  void whatIsNewGoesBeforeWhatOnlyRenews() throws InterruptedException {
+  void changesAreTakenBeforeRenewals() throws InterruptedException {
     ClusterView renewed = view("orders", 1);
     ClusterView news = view("catalog", 1);
     outbox.renew(renewed);
@@ -40,7 +40,7 @@ class OutboxTest {
   }
 
   @Test
-  void aRenewalNeverReplacesWhatIsNewNorIsWrittenAfterIt() throws InterruptedException {
+  void renewalNeverReplacesOrFollowsQueuedChange() throws InterruptedException {
     ClusterView news = view("orders", 2);
     outbox.renew(view("orders", 1));
     outbox.put(news);
@@ -52,7 +52,7 @@ class OutboxTest {
   }
 
   @Test
-  void whatIsHeldIsTakenOnceItIsReleased() throws InterruptedException {
+  void deferredViewIsTakenAfterRelease() throws InterruptedException {
     assertThat(outbox.hold(view("orders", 1))).isTrue();
     assertThat(outbox.hold(view("orders", 2))).isFalse();
     outbox.renew(view("orders", 1));
@@ -65,7 +65,7 @@ class OutboxTest {
   }
 
   @Test
-  void whatWasHeldIsNotWrittenAfterANewerOne() throws InterruptedException {
+  void newerViewDiscardsDeferredView() throws InterruptedException {
     outbox.hold(view("orders", 1));
     outbox.put(view("orders", 2));
     outbox.release(view("orders", 1).id());
@@ -76,7 +76,7 @@ class OutboxTest {
   }
 
   @Test
-  void wakesWhoeverWaits() throws InterruptedException {
+  void putWakesWaitingConsumer() throws InterruptedException {
     ClusterView view = view("orders", 1);
     Thread.ofVirtual().start(() -> outbox.put(view));
 

@@ -10,10 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Speaks to one Redis process: inline commands, answers in RESP 2. */
+/** A minimal Redis client for tests, using inline commands and RESP 2. */
 record RedisLine(int port, String password) {
 
-  /** Everything that it answers to the command, each value on lines of its own. */
+  /** Runs a command and returns the reply, one value per line. */
   String run(String command) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(5_000);

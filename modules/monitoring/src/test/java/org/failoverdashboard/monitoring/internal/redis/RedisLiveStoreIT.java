@@ -37,7 +37,7 @@ import org.redisson.api.redisnode.RedisNode.InfoSection;
 import org.redisson.api.redisnode.RedisNodes;
 import org.redisson.client.codec.StringCodec;
 
-/** Against a real Redis that comes and goes. */
+/** Tests state sharing against a real Redis server, including outages. */
 @Timeout(60)
 class RedisLiveStoreIT {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -72,7 +72,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void writesTheNewestViewWithItsFailuresAndATimeToLive() {
+  void storesLatestViewWithFailuresAndTimeToLive() {
     redis.start();
     scene.at(100).fails("us", FailureKind.REFUSED);
 
@@ -92,7 +92,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void tellsTheOtherInstancesOfEveryChange() throws InterruptedException {
+  void publishesViewChanges() throws InterruptedException {
     redis.start();
     LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
     client
@@ -105,7 +105,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void tellsTheOtherInstancesOfAnEditAndNotItself() throws InterruptedException {
+  void inventoryEditNotifiesOnlyOtherInstances() throws InterruptedException {
     redis.start();
     LinkedBlockingQueue<String> heard = new LinkedBlockingQueue<>();
     LinkedBlockingQueue<String> heardHere = new LinkedBlockingQueue<>();
@@ -123,7 +123,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void countsWithTheOtherInstancesAndForgetsByItself() {
+  void countersAreSharedAndExpire() {
     redis.start();
     SharedCounts here = store.counts(time);
     SharedCounts there = new RedisCounts(client, time);
@@ -140,7 +140,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void theDatabaseThatTheAddressNamesIsWritten() {
+  void usesDatabaseFromUrl() {
     redis.start();
     RedissonClient second = RedisClient.of(RedisUrl.parse(redis.url() + "/2"));
     try {
@@ -153,9 +153,9 @@ class RedisLiveStoreIT {
         .containsOnlyKeys("db2");
   }
 
-  /** The very line that the manual shows. */
+  /** Uses the exact command from the manual. */
   @Test
-  void theRightsThatTheManualNamesAreEnough(@TempDir Path directory) throws Exception {
+  void documentedAclIsSufficient(@TempDir Path directory) throws Exception {
     String command = "ACL SETUSER ";
     String user =
         Files.readString(Path.of("../../docs/security.md"))
@@ -196,7 +196,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void startsWithoutRedisAndConvergesWhenItComesAndComesBack() {
+  void startsWithoutRedisAndRecoversAfterOutages() {
     store.share(watched.view());
     assertThat(store.available()).isFalse();
 
@@ -213,7 +213,7 @@ class RedisLiveStoreIT {
 
   /** As in the seconds after a start, when every node is probed for the first time. */
   @Test
-  void threadsThatGetNoTurnAreNotBlamedOnRedis() {
+  void threadStarvationDoesNotMarkRedisUnavailable() {
     redis.start();
     AtomicBoolean busy = new AtomicBoolean();
     ManualTime clock = new ManualTime();
@@ -234,9 +234,9 @@ class RedisLiveStoreIT {
     }
   }
 
-  /** At a start it subscribes before any node is probed, and is asked for its health after. */
+  /** At startup, the subscription precedes the first probes, and the health check follows them. */
   @Test
-  void theSubscriptionIsEnoughForThat() {
+  void pingNeedsNoThreadAfterSubscription() {
     redis.start();
     AtomicBoolean busy = new AtomicBoolean();
     ManualTime clock = new ManualTime();
@@ -255,7 +255,7 @@ class RedisLiveStoreIT {
   }
 
   @Test
-  void asksOnlySoLongWhetherRedisIsThere() {
+  void healthCheckReturnsQuicklyWithoutRedis() {
     long asked = time.nanoTime();
     for (int i = 0; i < 100; i++) {
       assertThat(store.available()).isFalse();

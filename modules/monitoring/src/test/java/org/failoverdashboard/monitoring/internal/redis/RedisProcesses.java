@@ -17,7 +17,7 @@ import org.failoverdashboard.embedded.RedisSettings.Role;
 import org.failoverdashboard.lab.fixture.Eventually;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Several real Redis processes that belong together. */
+/** Runs real Redis processes as a Sentinel group or a Redis Cluster. */
 final class RedisProcesses implements AutoCloseable {
   static final String MASTER = "live";
   private static final String PASSWORD = "s3cret";
@@ -30,12 +30,12 @@ final class RedisProcesses implements AutoCloseable {
   private final Map<Integer, RedisServer> servers = new LinkedHashMap<>();
   private final List<RedisServer> sentinels = new ArrayList<>();
 
-  /** Where each is reached by others, by the port at which this class asks it in the clear. */
+  /** Each server's public port, by the plaintext port that this class uses. */
   private final Map<Integer, Integer> doors = new HashMap<>();
 
-  /** What these processes call each other, to clients too. */
+  /** How the processes announce themselves to each other and to clients. */
   enum Names {
-    /** What they do unless told otherwise. */
+    /** The Redis default. */
     ADDRESSES("127.0.0.1"),
     /** With the settings that docs/security.md names. */
     HOSTS("localhost");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisException;
 
-/** A real Redis that wants TLS and a password. */
+/** Tests connections to a real Redis server that requires TLS and a password. */
 @TestInstance(Lifecycle.PER_CLASS)
 class RedisTlsIT {
   private static final String PASSWORD = "s3cret";
@@ -38,7 +38,7 @@ class RedisTlsIT {
   }
 
   @Test
-  void aRightCertificateAndPasswordLetItThrough() {
+  void connectsOnlyWithTrustedCertificateAndCorrectPassword() {
     int port = PortAllocator.shared().next();
     try (RedisServer _ = start(authority.sign("right", "dns:localhost"), port)) {
       assertThat(written(url(PASSWORD, port), authority)).isEqualTo("written");
@@ -48,12 +48,12 @@ class RedisTlsIT {
           .hasStackTraceContaining("PKIX path");
       assertThatThrownBy(() -> written("redis://:" + PASSWORD + "@localhost:" + port, authority))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("FAILOVER_REDIS_URL asks for no TLS");
+          .hasMessageContaining("FAILOVER_REDIS_URL does not use TLS");
     }
   }
 
   @Test
-  void aCertificateOfAnotherHostIsNone() {
+  void rejectsCertificateOfAnotherHost() {
     int port = PortAllocator.shared().next();
     try (RedisServer _ = start(authority.sign("other", "dns:redis.example.com"), port)) {
       assertThatThrownBy(() -> written(url(PASSWORD, port), authority))
@@ -63,7 +63,7 @@ class RedisTlsIT {
   }
 
   @Test
-  void aFileThatIsNotThereIsTold() {
+  void reportsMissingCaFile() {
     assertThatThrownBy(() ->
             RedisClient.of(
                 RedisUrl.parse("rediss://localhost"), Optional.of(Path.of("/nowhere/ca.pem"))))
@@ -84,7 +84,7 @@ class RedisTlsIT {
     }
   }
 
-  /** It answers in the clear, too, by which its start is seen. */
+  /** Also opens a plaintext port for the startup check. */
   private RedisServer start(ServerCertificate shown, int port) {
     RedisSettings settings =
         new RedisSettings(

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
-/** Behind real Sentinels, and in a real Redis Cluster: by configuration alone. */
+/** Tests state sharing with real Redis Sentinel and Redis Cluster deployments. */
 @Timeout(120)
 @Tag("slow")
 class RedisTopologiesIT {
@@ -32,7 +32,7 @@ class RedisTopologiesIT {
   private final WatchedScene watched = new WatchedScene(Scene.healthy("eu", "us"));
 
   @Test
-  void sharesBehindSentinelsAndGoesOnWhenTheMasterDies() {
+  void sentinelSharingSurvivesMasterFailure() {
     try (RedisProcesses redis =
         RedisProcesses.behindSentinels(directory, time, Names.ADDRESSES, Optional.empty())) {
       sharesAndGoesOn(redis.sentinelUrl(), Optional.empty(), redis::killMaster);
@@ -40,7 +40,7 @@ class RedisTopologiesIT {
   }
 
   @Test
-  void sharesInAClusterAndGoesOnWhenAMasterDies() {
+  void clusterSharingSurvivesMasterFailure() {
     try (RedisProcesses redis =
         RedisProcesses.cluster(directory, time, Names.ADDRESSES, Optional.empty())) {
       sharesAndGoesOn(
@@ -51,7 +51,7 @@ class RedisTopologiesIT {
   /** Certificates that name what these servers call each other, and nothing else. */
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
-  void sharesByTlsBehindSentinels(Names names, String named) {
+  void sentinelSharingWorksOverTls(Names names, String named) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> shown = Optional.of(authority.sign("redis", named));
     try (RedisProcesses redis = RedisProcesses.behindSentinels(directory, time, names, shown)) {
@@ -61,7 +61,7 @@ class RedisTopologiesIT {
 
   @ParameterizedTest
   @CsvSource({"ADDRESSES, ip:127.0.0.1", "HOSTS, dns:localhost"})
-  void sharesByTlsInACluster(Names names, String named) {
+  void clusterSharingWorksOverTls(Names names, String named) {
     CertificateAuthority authority = CertificateAuthority.in(directory.resolve("authority"));
     Optional<ServerCertificate> shown = Optional.of(authority.sign("redis", named));
     try (RedisProcesses redis = RedisProcesses.cluster(directory, time, names, shown)) {
@@ -84,13 +84,13 @@ class RedisTopologiesIT {
       kill.run();
 
       sharedAndHeard(store, reader, heard);
-      await("it says so", store::available);
+      await("Redis is reported as available", store::available);
     } finally {
       reader.shutdown();
     }
   }
 
-  /** Written anew and told anew: what an earlier time left does not count. */
+  /** Waits until a new view is both stored and published. */
   private void sharedAndHeard(RedisLiveStore store, RedissonClient reader, AtomicInteger heard) {
     int before = heard.get();
     String mark = time.now().toString();

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class RedisUrlTest {
   @Test
-  void readsOneServer() {
+  void parsesSingleServer() {
     RedisUrl url = RedisUrl.parse("redis://[::1]:6380");
 
     assertThat(url.topology()).isEqualTo(Topology.SINGLE);
@@ -20,7 +20,7 @@ class RedisUrlTest {
   }
 
   @Test
-  void readsThePasswordAlone() {
+  void parsesPasswordWithoutUser() {
     RedisUrl url = RedisUrl.parse("redis://:s%40cret%3A@localhost:6379");
 
     assertThat(url.user()).isNull();
@@ -29,7 +29,7 @@ class RedisUrlTest {
 
   /** As redis-cli does. */
   @Test
-  void readsAPlusAsAPlusAndTheDatabase() {
+  void keepsPlusSignAndParsesDatabase() {
     RedisUrl url = RedisUrl.parse("redis://:a+b%2Bc@localhost/2");
 
     assertThat(url.password()).isEqualTo("a+b+c");
@@ -39,7 +39,7 @@ class RedisUrlTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"redis://:sec/ret@localhost", "redis://:sec?ret@localhost"})
-  void saysHowAPasswordIsWrittenThatTakesTheUrlApart(String text) {
+  void explainsHowToEncodeReservedCharactersInPassword(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RedisUrl.parse(text))
         .withMessageContaining("write %2F")
@@ -47,7 +47,7 @@ class RedisUrlTest {
   }
 
   @Test
-  void readsUserAndPassword() {
+  void parsesUserAndPassword() {
     RedisUrl url = RedisUrl.parse("redis://dashboard:secret@localhost");
 
     assertThat(url.user()).isEqualTo("dashboard");
@@ -56,13 +56,13 @@ class RedisUrlTest {
   }
 
   @Test
-  void asksForTlsByItsScheme() {
+  void redissSchemeEnablesTls() {
     assertThat(RedisUrl.parse("rediss://localhost").addresses())
         .containsExactly("rediss://localhost:6379");
   }
 
   @Test
-  void readsSentinels() {
+  void parsesSentinels() {
     RedisUrl url = RedisUrl.parse("sentinel://:pw@s1:26380,s2/main");
 
     assertThat(url.topology()).isEqualTo(Topology.SENTINEL);
@@ -72,7 +72,7 @@ class RedisUrlTest {
   }
 
   @Test
-  void readsAClusterWithTls() {
+  void parsesClusterWithTls() {
     RedisUrl url = RedisUrl.parse("cluster://c1:7001,c2:7002?tls=true");
 
     assertThat(url.topology()).isEqualTo(Topology.CLUSTER);
@@ -97,7 +97,7 @@ class RedisUrlTest {
         "cluster://:secret@c1,,c2",
         "redis://:secret @localhost"
       })
-  void refusesAnythingElseWithASentenceThatHoldsNoPassword(String text) {
+  void rejectsInvalidUrlWithoutRevealingPassword(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> RedisUrl.parse(text))
         .withMessageStartingWith("FAILOVER_REDIS_URL ")
@@ -106,7 +106,7 @@ class RedisUrlTest {
   }
 
   @Test
-  void showsNoPasswordOfItself() {
+  void toStringOmitsPassword() {
     assertThat(RedisUrl.parse("redis://:secret@localhost").toString()).doesNotContain("secret");
   }
 }

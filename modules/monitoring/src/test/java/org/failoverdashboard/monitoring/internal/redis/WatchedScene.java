@@ -19,9 +19,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 
-/** Watches nothing but a scene. */
+/** A monitoring stub that serves the observations of one {@link Scene}. */
 record WatchedScene(Scene scene) implements ClusterWatches {
-  /** What is shared of it, after its primary answered once more. */
+  /** Records another probe of the primary and returns the view. */
   ClusterView view() {
     scene.answers("eu", primary("0/2000"));
     Cluster cluster = scene.seen().cluster();
@@ -37,7 +37,7 @@ record WatchedScene(Scene scene) implements ClusterWatches {
         scene.now());
   }
 
-  /** Where Redis has that. */
+  /** Returns the view's Redis key. */
   String key() {
     return SharedState.viewKey(scene.seen().cluster().id(), observer());
   }

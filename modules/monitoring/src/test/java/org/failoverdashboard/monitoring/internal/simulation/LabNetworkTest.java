@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Against a control that speaks as the lab's does, and knows the address of n2 alone. */
+/** Tests fault injection against a mock lab control endpoint that knows only node n2. */
 class LabNetworkTest {
   private static final UUID ID = new UUID(7, 7);
 
@@ -56,7 +56,7 @@ class LabNetworkTest {
   }
 
   @Test
-  void onlyWhatTheLabItselfReachesAtTheSameAddressIsReal() {
+  void nodeBelongsToLabOnlyWhenAddressMatches() {
     assertThat(lab.isLab("orders", "n2")).isTrue();
     assertThat(lab.isLab("orders", "n1")).isFalse();
     assertThat(lab.isLab("catalog", "n2")).isFalse();
@@ -69,7 +69,7 @@ class LabNetworkTest {
   }
 
   @Test
-  void theLabIsToldByItsOwnNamesAndOnlyOfWhatIsItsOwn() throws LabRefusedException {
+  void sendsOnlyLabNodesUsingLabNames() throws LabRefusedException {
     Simulation simulation = simulation(List.of(place("n1", false), place("n2", true)));
 
     lab.begin(simulation, Duration.ofSeconds(60));
@@ -86,7 +86,7 @@ class LabNetworkTest {
   }
 
   @Test
-  void whatTheLabRefusesIsSaid() {
+  void reportsRefusalByLab() {
     assertThat(lab.isLab("orders", "n2")).isTrue();
     token = "another";
 
@@ -97,7 +97,7 @@ class LabNetworkTest {
   }
 
   @Test
-  void withoutALabNothingIsReal(@TempDir Path empty) {
+  void noNodeBelongsToMissingLab(@TempDir Path empty) {
     LabLine nobody = new LabLine(empty.resolve("lab-control.properties"));
 
     assertThat(new LabNetwork(null, inventory, new SystemTime()).isLab("orders", "n2")).isFalse();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a real control database, with two observers and without a lab. */
+/** Tests fault simulations on a real control database, with two instances and no lab. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RunningSimulationsIT {
   private static final Actor ADMIN = Actor.person("admin");
@@ -60,7 +60,7 @@ class RunningSimulationsIT {
   }
 
   @Test
-  void whatOneObserverBeginsTheOthersShow() {
+  void simulationIsVisibleToOtherInstances() {
     Simulation begun = here.start(outage("node:orders/n2"), ADMIN);
     there.refresh();
 
@@ -71,12 +71,12 @@ class RunningSimulationsIT {
     assertThat(events).extracting(DomainEvent::type).containsExactly("simulation.started");
     assertThat(events.getFirst().reason())
         .isEqualTo(
-            "outage on node n2 of orders is simulated, it is only shown, and nothing is acted on"
-                + " (exercise)");
+            "outage on node n2 of orders is simulated; it is only displayed and"
+                + " triggers no action (exercise)");
   }
 
   @Test
-  void itEndsByItselfAndThatIsToldOnce() throws SQLException {
+  void expiryIsRecordedOnce() throws SQLException {
     here.start(outage("node:orders/n2"), ADMIN);
     there.refresh();
 
@@ -93,7 +93,7 @@ class RunningSimulationsIT {
   }
 
   @Test
-  void anybodyStopsItAndItCannotBeStoppedTwice() {
+  void anyInstanceCanStopSimulationOnce() {
     UUID id = here.start(outage("region:region-n1"), ADMIN).id();
 
     there.stop(id, Actor.person("other"));
@@ -107,7 +107,7 @@ class RunningSimulationsIT {
   }
 
   @Test
-  void allAreStoppedAtOnce() {
+  void stopAllEndsEverySimulation() {
     here.start(outage("node:orders/n1"), ADMIN);
     there.start(outage("link:orders/n1/n2"), ADMIN);
 
@@ -117,14 +117,14 @@ class RunningSimulationsIT {
   }
 
   @Test
-  void thereAreNotTooManyAtOnce() {
+  void rejectsSimulationsBeyondLimit() {
     for (int i = 0; i < 20; i++) {
       here.start(outage("node:orders/n1"), ADMIN);
     }
 
     assertThatThrownBy(() -> here.start(outage("node:orders/n1"), ADMIN))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("20 simulations run already");
+        .hasMessageContaining("20 simulations are already running");
   }
 
   private RunningSimulations observer(String name) {
