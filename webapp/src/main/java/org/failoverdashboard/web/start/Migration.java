@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -36,9 +37,9 @@ import org.flywaydb.core.internal.exception.sqlExceptions.FlywaySqlUnableToConne
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the control database's tables up to date, in the background: the application starts, and
- * says what it waits for, while the database is not there. The tables belong to their owner; the
- * program works with what {@link DailyWork} lets it.
+ * Migrates the control database schema in the background, so that the application can start and
+ * report its status while the database is unavailable. The owner role owns the tables; the runtime
+ * role has only the privileges that {@link DailyWork} grants.
  */
 @Singleton
 @Startup
@@ -49,14 +50,17 @@ public class Migration {
   static final String THREADS = "java:app/concurrent/migration";
 
   /**
-   * PostgreSQL's manual, "Error Codes". Since version 15 only its owner makes tables in a new one.
+   * SQLSTATE insufficient_privilege. Since PostgreSQL 15, only the owner can create tables in a new
+   * database.
    */
   private static final String UNENTITLED = "42501";
 
-  /** What {@code beforeEachMigrate.sql} has a script give up with that waits for a table. */
+  /** SQLSTATE lock_not_available, raised by the timeout in {@code beforeEachMigrate.sql}. */
   private static final String LOCKED = "55P03";
 
-  /** Its errors are told here, in words for people, and once. Held, or the filter is forgotten. */
+  /**
+   * Filtered, because this class reports the errors. The strong reference keeps the filter alive.
+   */
   private static final Logger SCRIPTS =
       Logger.getLogger("org.flywaydb.core.internal.command.DbMigrate");
 
@@ -64,8 +68,7 @@ public class Migration {
     SCRIPTS.setFilter(told -> !told.getLevel().equals(Level.SEVERE));
   }
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Backoff RETRY = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
   @Resource(lookup = THREADS)
   private ManagedThreadFactory threads;
@@ -125,12 +128,9 @@ public class Migration {
   }
 
   private void run() {
-    Duration pause = FIRST_PAUSE;
     try {
-      while (!migrated()) {
-        time.sleep(pause);
-        pause = pause.multipliedBy(2);
-        pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
+      for (long failures = 1; !migrated(); failures++) {
+        time.sleep(RETRY.delay(failures));
       }
       state.ready();
       ready.fire(new ControlDatabaseReady());
@@ -146,7 +146,9 @@ public class Migration {
       Flyway flyway = Flyway.configure(scripts).dataSource(owner).load();
       if (Stream.of(flyway.info().all())
           .anyMatch(one -> one.getState() == MigrationState.FUTURE_SUCCESS)) {
-        state.failed("A later release of this program wrote the control database: start that one.");
+        state.failed(
+            "A newer release of Failover Dashboard has migrated the control database. Start"
+                + " that release.");
         return false;
       }
       flyway.migrate();
@@ -157,12 +159,13 @@ public class Migration {
     } catch (FlywayException refused) {
       if (is(LOCKED, root(refused))) {
         state.waiting(
-            "Its tables are in use, as by a backup: they are brought up to date as soon as they are free.");
+            "The control database's tables are in use, for example by a backup. The"
+                + " migration continues when the locks are released.");
       } else {
         state.failed("The control database's tables cannot be migrated: " + reason(refused));
       }
     } catch (SQLException refused) {
-      state.failed("The owner's settings cannot be made: " + reason(refused));
+      state.failed("Cannot apply the owner's settings to the control database: " + reason(refused));
     }
     return false;
   }
@@ -183,7 +186,7 @@ public class Migration {
     Throwable root = root(failure);
     String said = String.valueOf(root.getMessage()).lines().findFirst().orElse("");
     return is(UNENTITLED, root)
-        ? said + ". Name the database's owner by FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER."
+        ? said + ". Set FAILOVER_DB_USER or FAILOVER_DB_OWNER_USER to the owner of the database."
         : said;
   }
 }

@@ -1,13 +1,8 @@
 package org.failoverdashboard.core.supervise;
 
-import static org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning.DEAD_AFTER_SILENCE;
-
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Electorate;
@@ -15,77 +10,56 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.domain.Adoption;
 import org.failoverdashboard.core.domain.Facts;
-import org.failoverdashboard.core.domain.LoneCommits;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.domain.SecondPerson;
 import org.failoverdashboard.core.plan.Claim;
-import org.failoverdashboard.core.plan.Failover;
-import org.failoverdashboard.core.plan.FailoverEnd;
-import org.failoverdashboard.core.plan.LedgerException;
-import org.failoverdashboard.core.plan.Servers;
-import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.Situation;
-import org.failoverdashboard.core.supervise.incidents.OpenIncident;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.Orders;
 import org.failoverdashboard.core.supervise.orders.PatroniRun;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
-import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about one cluster for one observer whenever something was observed of it, and carries the
- * decision out; about one that is well and stays so, once a second. It makes no thread of its own,
- * and waits at its {@link Bell} and in its {@link Means} only.
+ * Runs the decision loop of one cluster on one instance. It decides after each new observation, or
+ * once a second while the cluster stays healthy, and executes the decision. It starts no thread,
+ * and blocks only in its {@link Bell} and its {@link Means}.
  *
- * <p>Invariant: one thread calls {@link #run}, so that of one cluster only one thing is decided and
- * done at a time by this observer.
+ * <p>Invariant: one thread calls {@link #run}, so an instance executes one decision per cluster at
+ * a time.
  */
 public final class ClusterSupervisor {
-  /** What it sleeps beside: rung once or many times, it wakes once. */
+  /** Wakes the decision loop. Several signals before a wait cause one wake-up. */
   public interface Bell {
-    /** Returns at once. */
+    /** Signals the loop without blocking. */
     void ring();
 
-    /** Returns when it was rung since the last time. */
+    /** Blocks until a signal has arrived since the previous call. */
     void await() throws InterruptedException;
   }
 
-  /** When to consider again. */
+  /** When to make the next decision. */
   public enum Next {
     AT_ONCE,
-    /** When something was observed, or after a while, since guards change by time alone. */
+    /** After the next observation or timer tick, because guards can expire. */
     WHEN_WOKEN,
-    /** When something new was observed; all is well, so that the while may be a long one. */
+    /** After a change, or after the longer interval for healthy clusters. */
     WHEN_OBSERVED
   }
 
-  /** Where all is well, this is often enough. */
+  /** The decision interval for a healthy cluster. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  /** How long to wait for the witnesses' answers before asking again. */
-  private static final Duration TESTIMONY = Duration.ofMillis(400);
+  /** Longer than a timer tick: a veto that expires within this time is not left to the timer. */
+  private static final Duration VETO_EXPIRES_SOON = Duration.ofMillis(300);
 
-  /** Asking without a pause would only slow down the answers, and the promotion of others. */
-  private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(2);
-
-  /**
-   * While a silence is too short to prove anything no answer can, and the witnesses' connections
-   * are needed to have them ask the primary for a sign of life.
-   */
-  private static final Duration BEFORE_LIMIT = Duration.ofMillis(50);
-
-  /** Up to so many ask no more together than one alone. */
-  private static final long MOST_ASKING = 50;
+  /** Keeps the loop responsive to a returning primary while it waits for a veto to expire. */
+  private static final Duration VETO_RECHECK = Duration.ofMillis(50);
 
   private final ClusterId cluster;
   private final Means means;
@@ -99,14 +73,14 @@ public final class ClusterSupervisor {
   private final Followers followers;
   private final Orders orders;
   private final PatroniRun patroni;
+  private final WitnessPoller witnesses;
+  private final FailoverStarter failovers;
+  private final OperationDispatcher operations;
 
-  /** Apart from the others': a failover that is found running by then is carried on at once. */
-  private final SupervisedCluster.Hesitation reattaching;
+  /** Separate from the cluster's retry timer, so that it never delays resuming a failover. */
+  private final RetryTimer reattaching;
 
-  /** When the witnesses may be asked again, as {@link Time#nanoTime}. */
-  private long asksAgain;
-
-  /** Until then nothing changes by time alone, by the monotonic clock. */
+  /** Timer ticks are ignored until this monotonic time. */
   private volatile long calmUntilNanos;
 
   /** The cluster as it was when the last decision found it healthy; null in any other case. */
@@ -115,8 +89,8 @@ public final class ClusterSupervisor {
   private volatile boolean ending;
 
   /**
-   * @param preflight tells what would stand in the way
-   * @param decisions hears of what is decided
+   * @param preflight provides the readiness checks
+   * @param decisions receives each automatic decision
    */
   public ClusterSupervisor(
       ClusterId cluster,
@@ -138,17 +112,18 @@ public final class ClusterSupervisor {
     this.followers = new Followers(means, situation);
     this.orders = new Orders(means, situation, state, preflight);
     this.patroni = new PatroniRun(means, situation, state, corrections, orders);
-    this.reattaching = new SupervisedCluster.Hesitation(means.time());
-    this.asksAgain = means.time().nanoTime();
-    this.calmUntilNanos = asksAgain;
+    this.reattaching = new RetryTimer(means.time());
+    this.witnesses = new WitnessPoller(means, situation);
+    this.failovers = new FailoverStarter(cluster, means, state, preflight, corrections);
+    this.operations =
+        new OperationDispatcher(
+            means, situation, preflight, orders, patroni, corrections, failovers, witnesses);
+    this.calmUntilNanos = means.time().nanoTime();
   }
 
-  // ---- what other threads tell it; each returns at once
+  // ---- called by other threads; none of these blocks
 
-  /**
-   * Each probe of each node leads here. That a healthy cluster is healthy still says no more than
-   * that time passes.
-   */
+  /** Handles a probe result. For a cluster that stays healthy, it counts only as a timer tick. */
   public void observed(ClusterObserved seen) {
     boolean asBefore =
         seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY
@@ -165,7 +140,7 @@ public final class ClusterSupervisor {
     bell.ring();
   }
 
-  /** A moment has passed, which may be a reason to consider again. */
+  /** Handles a timer tick, and wakes the loop if a decision is due. */
   public void timePasses() {
     if (means.time().nanoTime() - calmUntilNanos >= 0 || awaited()) {
       wake();
@@ -173,9 +148,9 @@ public final class ClusterSupervisor {
   }
 
   /**
-   * A failover is recorded as running; ignored while it is the one this supervisor is at.
+   * Queues a running failover for resumption, unless this supervisor is executing it.
    *
-   * @return whether there is something new to consider
+   * @return whether it was queued
    */
   public boolean carryOn(Claim claim) {
     boolean news = resumption.offer(claim);
@@ -185,35 +160,35 @@ public final class ClusterSupervisor {
     return news;
   }
 
-  /** An incident was told by an observer that led before, and has not ended. */
+  /** Takes over an open incident from a previous leader instance. */
   public void inherit(ToldIncident incident) {
     state.offer(incident);
     wake();
   }
 
-  /** Something was ordered and waits to be carried out. */
+  /** Queues a requested operation. */
   public void carryOut(PlacedOrder ordered) {
     orders.offer(ordered);
     wake();
   }
 
-  /** Ends {@link #run} once nothing of the cluster is under way. */
+  /** Ends {@link #run} once no failover or switchover is in progress. */
   public void end() {
     ending = true;
     bell.ring();
   }
 
-  /** Whether another observer waits for what this one says of the cluster. */
+  /** Returns whether another instance is waiting for this instance's vote. */
   boolean awaited() {
     return situation.awaited(cluster);
   }
 
-  // ---- its own thread
+  // ---- called by the supervisor thread
 
   /**
-   * Considers until it is told to end, or interrupted.
+   * Runs the decision loop until it is stopped or interrupted.
    *
-   * @param failures is told of a decision that failed unexpectedly
+   * @param failures receives unexpected errors
    */
   public void run(Consumer<RuntimeException> failures) throws InterruptedException {
     bell.await();
@@ -223,7 +198,7 @@ public final class ClusterSupervisor {
     }
   }
 
-  /** Whatever goes wrong with one decision, the next one is made. */
+  /** Keeps the loop alive when a decision throws. */
   private void considerSafely(Consumer<RuntimeException> failures) throws InterruptedException {
     try {
       switch (consider()) {
@@ -237,15 +212,15 @@ public final class ClusterSupervisor {
     }
   }
 
-  /** The last consideration ended by an error; the next one is made a while later. */
+  /** Delays the next action after an unexpected error. */
   void failed() {
     state.leave();
-    state.hesitation().begin();
+    state.retry().backOff();
   }
 
-  /** Makes one decision and carries it out. */
+  /** Makes one decision and executes it. */
   public Next consider() throws InterruptedException {
-    // Before the observations are read: whichever comes later than they wakes it again.
+    // Reset before reading the observations, so that any later observation wakes the loop.
     healthy = null;
     ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
     if (seen == null) {
@@ -255,38 +230,40 @@ public final class ClusterSupervisor {
     situation.testify(seen);
     PlacedOrder naming = orders.naming().orElse(null);
     means.watches().leaveAlone(cluster, preflight.lately(cluster).watchedOnly());
-    boolean wait = state.hesitation().tooSoon() && naming == null;
+    boolean wait = state.retry().tooSoon() && naming == null;
     Claim begun = wait ? null : resumption.take().orElse(null);
     if (begun != null) {
       followers.leave();
-      // Before each server was seen nobody knows who acts on them, and no failover goes on either.
+      // Ownership is unknown until every node was probed. No failover resumes before then.
       boolean known = begun.target() != null || seen.observations().complete();
       if (known && preflight.before(seen).watchedOnly()) {
         resumption.leave(begun);
         return Next.AT_ONCE;
       }
       if (naming != null
-          && Adoption.decide(situation.snapshot(seen), target(naming)).outcome() == Outcome.ADOPT
-          && resumption.giveWay(begun, target(naming), seen)) {
+          && Adoption.decide(situation.snapshot(seen), Objects.requireNonNull(naming.target()))
+                  .outcome()
+              == Outcome.ADOPT
+          && resumption.giveWay(begun, Objects.requireNonNull(naming.target()), seen)) {
         return Next.AT_ONCE;
       }
-      return resumption.resume(begun, seen) ? Next.WHEN_WOKEN : ask(seen);
+      return resumption.resume(begun, seen) ? Next.WHEN_WOKEN : witnesses.poll(seen);
     }
     PlacedOrder ordered = orders.take().orElse(null);
     if (ordered != null) {
       followers.leave();
-      return carryOut(ordered, seen);
+      return operations.execute(ordered, seen);
     }
     long token = means.leadership().token();
     patroni.withdraw(seen.observations(), token);
     Snapshot snapshot = situation.routine(seen);
-    Decision decision = followed(snapshot, permitted(snapshot.decide(), seen), seen);
+    Decision decision = followed(snapshot, failovers.permitted(snapshot.decide(), seen), seen);
     decisions.decided(snapshot, decision);
     boolean lost = tendFollowers(snapshot, decision, token);
     switch (decision.outcome()) {
       case NOTHING -> {
         state.recovered(snapshot);
-        if (state.hesitation().tooSoon() || lost) {
+        if (state.retry().tooSoon() || lost) {
           return Next.WHEN_WOKEN;
         }
         if (seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY) {
@@ -298,13 +275,13 @@ public final class ClusterSupervisor {
       case ASK_WITNESSES -> {
         state.watching(snapshot, decision);
         reattach(seen, decision, token);
-        return ask(seen);
+        return witnesses.poll(seen);
       }
       case ADOPT -> corrections.adopt(snapshot, decision, token);
       case FENCE -> corrections.fence(snapshot, decision, token);
       case RELEASE -> corrections.release(snapshot, decision, token);
       case FAIL_OVER -> {
-        if (!state.hesitation().tooSoon()) {
+        if (!state.retry().tooSoon()) {
           Duration forOthers = situation.forOthers(seen.observations().cluster());
           if (forOthers.isPositive()) {
             means.time().sleep(forOthers);
@@ -314,28 +291,22 @@ public final class ClusterSupervisor {
             situation.madeRoom(cluster);
             return Next.AT_ONCE;
           }
-          failOver(means.emitter().newId(), snapshot, decision, token);
+          failovers.start(means.emitter().newId(), snapshot, decision, token);
         }
       }
-      case REFUSE -> state.refused(snapshot, decision);
-      case SWITCH_OVER -> throw new IllegalStateException("no rule of the table switches over");
+      case REFUSE -> {
+        state.refused(snapshot, decision);
+        return awaitVetoExpiry(snapshot, decision);
+      }
+      case SWITCH_OVER ->
+          throw new IllegalStateException("The rule table must not return SWITCH_OVER.");
     }
     return Next.WHEN_WOKEN;
   }
 
-  private Decision permitted(Decision decision, ClusterObserved seen) throws InterruptedException {
-    if (!decision.outcome().touchesServers()) {
-      return decision;
-    }
-    Decision permitted = ReadinessRules.permitted(decision, preflight.before(seen));
-    boolean others =
-        permitted.outcome() == Outcome.RELEASE
-            && !preflight.heldHere(cluster)
-            && !corrections.undone(cluster);
-    return others ? ReadinessRules.quiescedElsewhere(permitted) : permitted;
-  }
-
-  /** Where others decide, what a new primary lacks was given up by them. */
+  /**
+   * Accepts a new primary in a monitor-only cluster, where another manager decides on data loss.
+   */
   private Decision followed(Snapshot snapshot, Decision decision, ClusterObserved seen)
       throws InterruptedException {
     Optional<Decision> following = ReadinessRules.follow(snapshot, decision);
@@ -344,7 +315,7 @@ public final class ClusterSupervisor {
         : decision;
   }
 
-  /** Whatever changes who leads, or may soon, comes before it. */
+  /** Repoints standbys, unless the primary is changing or may change soon. */
   private boolean tendFollowers(Snapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     return switch (decision.outcome()) {
@@ -358,6 +329,15 @@ public final class ClusterSupervisor {
     };
   }
 
+  private Next awaitVetoExpiry(Snapshot snapshot, Decision decision) throws InterruptedException {
+    Duration remaining = RuleTable.failsOverIn(snapshot, decision).orElse(null);
+    if (remaining == null || remaining.compareTo(VETO_EXPIRES_SOON) > 0) {
+      return Next.WHEN_WOKEN;
+    }
+    means.time().sleep(remaining.compareTo(VETO_RECHECK) < 0 ? remaining : VETO_RECHECK);
+    return Next.AT_ONCE;
+  }
+
   private void reattach(ClusterObserved seen, Decision decision, long token)
       throws InterruptedException {
     if (decision.rule().equals(RuleTable.LEFT_CUT)
@@ -365,153 +345,16 @@ public final class ClusterSupervisor {
         && !reattaching.tooSoon()
         && !preflight.before(seen).watchedOnly()) {
       if (followers.reattach(seen.observations(), token)) {
-        reattaching.end();
+        reattaching.reset();
       } else {
-        reattaching.begin();
+        reattaching.backOff();
       }
     }
   }
 
-  /** What they answer is decided about at once: the pause comes before the next question. */
-  private Next ask(ClusterObserved seen) throws InterruptedException {
-    Time time = means.time();
-    Duration early = Duration.ofNanos(asksAgain - time.nanoTime());
-    if (early.isPositive()) {
-      time.sleep(early);
-    }
-    List<Node> witnesses =
-        seen.observations().others().stream()
-            .filter(node -> node.current().isPresent())
-            .map(NodeObservations::node)
-            .toList();
-    means.watches().look(cluster, witnesses, TESTIMONY);
-    long asking = Math.clamp(situation.suspected(), 1, MOST_ASKING);
-    long pause = BETWEEN_QUESTIONS.multipliedBy(asking).toNanos();
-    long now = time.nanoTime();
-    asksAgain = now + Math.max(pause, Math.min(untilLimit(seen, now), BEFORE_LIMIT.toNanos()));
-    return Next.AT_ONCE;
-  }
+  // ---- called by the warm-up timer
 
-  /** In how many nanoseconds the primary's silence may prove something; 0 if it is not silent. */
-  private static long untilLimit(ClusterObserved seen, long now) {
-    long limit = seen.observations().cluster().policy().silenceLimit().toNanos();
-    return seen.observations()
-        .primary()
-        .filter(primary ->
-            primary.failure().filter(it -> it.kind().meaning() == DEAD_AFTER_SILENCE).isPresent())
-        .map(primary -> primary.unusableSince().orElse(now) + limit - now)
-        .orElse(0L);
-  }
-
-  private Next carryOut(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
-    if (patroni.takes(ordered)) {
-      patroni.carryOut(ordered, seen);
-      return Next.AT_ONCE;
-    }
-    return switch (ordered.kind()) {
-      case SWITCHOVER, DRILL -> {
-        orders.switchOver(ordered, seen);
-        yield Next.WHEN_WOKEN;
-      }
-      case FAILOVER -> failOver(ordered, seen);
-      case ADOPT -> {
-        adopt(ordered, seen);
-        yield Next.AT_ONCE;
-      }
-      case COMMIT_ALONE -> {
-        commitAlone(ordered, seen);
-        yield Next.AT_ONCE;
-      }
-    };
-  }
-
-  private static NodeId target(PlacedOrder ordered) {
-    return Objects.requireNonNull(ordered.target());
-  }
-
-  /** While a failover runs it stays recorded as waiting, and comes again until it has expired. */
-  private void adopt(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
-    long token = means.leadership().token();
-    Snapshot snapshot = situation.snapshot(seen);
-    if (snapshot.circumstances().failoverRunning()) {
-      return;
-    }
-    Decision decision = Adoption.decide(snapshot, target(ordered));
-    if (decision.outcome() == Outcome.ADOPT) {
-      boolean fences = !preflight.before(seen).watchedOnly();
-      corrections.adopt(ordered, snapshot, decision, fences, token);
-    } else {
-      orders.refuse(ordered, decision, token);
-    }
-  }
-
-  private void commitAlone(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
-    long token = means.leadership().token();
-    Snapshot snapshot = situation.snapshot(seen);
-    Decision wanted = LoneCommits.decide(snapshot);
-    Decision decision =
-        wanted.outcome() == Outcome.RELEASE
-            ? ReadinessRules.permitted(wanted, preflight.hold(seen))
-            : wanted;
-    if (decision.outcome() == Outcome.RELEASE) {
-      corrections.commitAlone(ordered, snapshot, decision, token);
-    } else {
-      orders.refuse(ordered, decision, token);
-    }
-  }
-
-  /** What is not decided yet stays recorded as waiting, and comes again until it has expired. */
-  private Next failOver(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
-    long token = means.leadership().token();
-    Snapshot snapshot = situation.snapshot(seen).ordered(ordered.order());
-    Decision decision = permitted(snapshot.decide(), seen);
-    switch (decision.outcome()) {
-      case FAIL_OVER -> {
-        Policy policy = seen.observations().cluster().policy();
-        if (!ordered.approved() && SecondPerson.needed(policy, decision)) {
-          orders.refuse(ordered, SecondPerson.refused(decision), token);
-        } else {
-          failOver(ordered.id(), snapshot, decision, token);
-        }
-      }
-      case ASK_WITNESSES -> {
-        return ask(seen);
-      }
-      case NOTHING, WATCH, REFUSE -> orders.refuse(ordered, decision, token);
-      case ADOPT, FENCE, RELEASE, SWITCH_OVER -> {}
-    }
-    return Next.AT_ONCE;
-  }
-
-  /**
-   * @param id of the failover
-   */
-  private void failOver(UUID id, Snapshot snapshot, Decision decision, long token)
-      throws InterruptedException {
-    Electorate electorate = Facts.electorate(snapshot).orElseThrow();
-    // The standbys answer while the incident is told.
-    Together.Pending<Servers.Upstream> upstreams =
-        Failover.ask(electorate, means.servers(), means.together());
-    OpenIncident open = state.confirmed(snapshot, decision);
-    try {
-      Claim claim = means.records().claim(id, open.id(), electorate, decision, token);
-      state.at(claim);
-      FailoverEnd end = state.failover(claim, open).begin(upstreams);
-      state.ended(open, end);
-      if (end instanceof FailoverEnd.Abandoned(String rule, _) && rule.equals(Failover.MANAGED)) {
-        preflight.forget(cluster);
-      }
-    } catch (LedgerException notClaimed) {
-      upstreams.cancel();
-      state.hesitation().begin();
-      open.blocked("no-claim", notClaimed.reason(), Map.of());
-      state.keep(open);
-    }
-  }
-
-  // ---- on the thread of whoever rehearses
-
-  /** Decides and acts as if the primary died now, or had to move, without any effect. */
+  /** Warms up the failover and switchover code without side effects. */
   public void rehearse() throws InterruptedException {
     ClusterObserved seen = means.watches().cluster(cluster).orElse(null);
     if (seen == null) {
@@ -529,13 +372,13 @@ public final class ClusterSupervisor {
     }
   }
 
-  /** Hears of every decision that is made without an order, before it is carried out. */
+  /** Receives each automatic decision before it is executed. */
   @FunctionalInterface
   public interface DecisionListener {
-    /** Nobody listens. */
+    /** Ignores all decisions. */
     DecisionListener UNHEARD = (snapshot, decision) -> {};
 
-    /** Returns at once. Called by the thread that supervises the cluster. */
+    /** Called by the supervisor thread; must not block. */
     void decided(Snapshot snapshot, Decision decision);
   }
 }

@@ -67,7 +67,7 @@ public final class Corrections {
   private final Means means;
   private final Situation situation;
   private final SupervisedCluster state;
-  private final SupervisedCluster.Hesitation hesitation;
+  private final RetryTimer retry;
 
   /** The order of which it was told for whom commits waited: a second try finds that changed. */
   private @Nullable UUID toldAlone;
@@ -78,12 +78,12 @@ public final class Corrections {
     this.means = means;
     this.situation = situation;
     this.state = state;
-    this.hesitation = state.hesitation();
+    this.retry = state.retry();
   }
 
   /** Publishes the node that takes writes; false when that was not done. */
   public boolean adopt(Snapshot snapshot, Decision decision, long token) {
-    if (!means.leadership().leading() || hesitation.tooSoon() || decision.subject() == null) {
+    if (!means.leadership().leading() || retry.tooSoon() || decision.subject() == null) {
       return false;
     }
     return adopt(snapshot, decision, Actor.rule(decision.rule()), token);
@@ -100,7 +100,7 @@ public final class Corrections {
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     NodeId primary = Objects.requireNonNull(decision.subject());
-    if (hesitation.tooSoon() || !adopt(snapshot, decision, ordered.by(), token)) {
+    if (retry.tooSoon() || !adopt(snapshot, decision, ordered.by(), token)) {
       return;
     }
     Cluster adopted = seen.cluster().in(seen.cluster().term() + 1, primary);
@@ -120,9 +120,10 @@ public final class Corrections {
         means.servers().unfence(adopted.node(primary).orElseThrow());
       }
       means.records().answer(ordered, decision, token);
-    } catch (ServerException | LedgerException notNow) {
+    } catch (ServerException | LedgerException error) {
+      means.errors().failed("complete the adoption", error);
       // It stays recorded as waiting, and to do the same again does no harm.
-      hesitation.begin();
+      retry.backOff();
     }
   }
 
@@ -148,8 +149,9 @@ public final class Corrections {
               decision.reason(),
               Map.of("rule", decision.rule(), "term", adopting.term() + 1, "node", primary.name()));
       return true;
-    } catch (LedgerException notNow) {
-      hesitation.begin();
+    } catch (LedgerException error) {
+      means.errors().failed("record the new primary", error);
+      retry.backOff();
       return false;
     }
   }
@@ -164,7 +166,7 @@ public final class Corrections {
       releaseUnrecorded(snapshot);
       return;
     }
-    if (hesitation.tooSoon()) {
+    if (retry.tooSoon()) {
       return;
     }
     ClusterObservations seen = snapshot.observations();
@@ -176,9 +178,10 @@ public final class Corrections {
     }
     try {
       means.servers().release(primary.node(), term.getAsLong());
-      hesitation.end();
-    } catch (ServerException notNow) {
-      hesitation.begin();
+      retry.reset();
+    } catch (ServerException error) {
+      means.errors().failed("restore writes on the primary", error);
+      retry.backOff();
     }
     means.watches().look(seen.cluster().id(), List.of(primary.node()), TESTIMONY);
   }
@@ -199,10 +202,10 @@ public final class Corrections {
     }
     Left now = left(term.getAsLong());
     left = now;
-    if (now.untilNanos() - now.sinceNanos() < ABANDONED.toNanos() || hesitation.tooSoon()) {
+    if (now.untilNanos() - now.sinceNanos() < ABANDONED.toNanos() || retry.tooSoon()) {
       return;
     }
-    hesitation.begin();
+    retry.backOff();
     Node primary = seen.primary().orElseThrow().node();
     List<Node> cut =
         seen.others().stream()
@@ -213,8 +216,9 @@ public final class Corrections {
     if (cut.isEmpty() && everyStandbyStreams(seen.cluster())) {
       try {
         means.servers().release(primary, term.getAsLong());
-        hesitation.end();
-      } catch (ServerException notNow) {
+        retry.reset();
+      } catch (ServerException error) {
+        means.errors().failed("restore writes on the primary", error);
         // It is tried again.
       }
       means.watches().look(seen.cluster().id(), List.of(primary), TESTIMONY);
@@ -249,6 +253,7 @@ public final class Corrections {
       }
       return standby;
     } catch (LedgerException unknown) {
+      means.errors().failed("read a standby's last upstream", unknown);
       throw new ServerException(false, unknown.reason(), unknown);
     }
   }
@@ -298,7 +303,8 @@ public final class Corrections {
       }
       await(seen.cluster(), primary, ANYBODY, "");
       means.records().answer(ordered, decision, token);
-    } catch (ServerException | LedgerException notNow) {
+    } catch (ServerException | LedgerException error) {
+      means.errors().failed("disable synchronous replication", error);
       // It stays recorded as waiting, and comes again when orders are read. No hesitation: the
       // primary may have just died, and its failover would wait for that.
     }
@@ -330,7 +336,8 @@ public final class Corrections {
     OptionalLong term = termOfQuiescing(cluster);
     try {
       return term.isPresent() && means.records().undone(cluster, term.getAsLong());
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("read the result of a switchover", error);
       return false;
     }
   }
@@ -356,7 +363,7 @@ public final class Corrections {
     Cluster cluster = snapshot.observations().cluster();
     Node stray = cluster.node(Objects.requireNonNull(decision.subject())).orElseThrow();
     boolean handsOff = cluster.paused() || stray.maintenance();
-    if (!means.leadership().leading() || hesitation.tooSoon() || handsOff) {
+    if (!means.leadership().leading() || retry.tooSoon() || handsOff) {
       return;
     }
     fence(cluster, stray, decision, token);
@@ -368,7 +375,7 @@ public final class Corrections {
       intendFence(cluster, stray, token);
       Servers.Retired retired = means.servers().retire(stray);
       situation.fenced(stray.id());
-      hesitation.end();
+      retry.reset();
       means
           .emitter()
           .write(
@@ -390,8 +397,9 @@ public final class Corrections {
                   retired.open()));
     } catch (ServerException notFenced) {
       situation.notFenced(stray.id(), notFenced.reason());
-    } catch (LedgerException notNow) {
-      hesitation.begin();
+    } catch (LedgerException error) {
+      means.errors().failed("record a fencing step", error);
+      retry.backOff();
     }
     means.watches().look(cluster.id(), List.of(stray), TESTIMONY);
   }

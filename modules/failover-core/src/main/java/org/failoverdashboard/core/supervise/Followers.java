@@ -26,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,16 +43,12 @@ final class Followers {
    */
   private static final Duration CALM = Duration.ofMillis(300);
 
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /** So long it may take to replay what it has, and to connect. */
   private static final Duration STREAMS = Duration.ofSeconds(10);
 
-  /**
-   * @param pause after the next attempt
-   */
-  private record Attempts(Duration pause, long nextNanos) {}
+  private record Attempts(long count, long nextNanos) {}
 
   private final Means means;
   private final Situation situation;
@@ -151,7 +148,8 @@ final class Followers {
             "node.follow_failed",
             "%s has no upstream, and cannot bear witness of %s: %s; set primary_conninfo there"
                 .formatted(standby.node().name(), primary.node().name(), failed.reason()));
-      } catch (LedgerException notNow) {
+      } catch (LedgerException error) {
+        means.errors().failed("reattach a standby", error);
         return false;
       }
     }
@@ -183,15 +181,14 @@ final class Followers {
     long now = means.time().nanoTime();
     Attempts before = attempts.get(node);
     if (before == null) {
-      attempts.put(node, new Attempts(FIRST_PAUSE, now + CALM.toNanos()));
+      attempts.put(node, new Attempts(0, now + CALM.toNanos()));
       return false;
     }
     if (now - before.nextNanos() < 0) {
       return false;
     }
-    Duration doubled = before.pause().multipliedBy(2);
-    Duration next = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
-    attempts.put(node, new Attempts(next, now + before.pause().toNanos()));
+    long count = before.count() + 1;
+    attempts.put(node, new Attempts(count, now + RETRY.delay(count).toNanos()));
     return true;
   }
 
@@ -221,7 +218,8 @@ final class Followers {
           "node.follow_failed",
           "%s does not follow %s: %s; %s"
               .formatted(node.name(), primary.name(), failed.reason(), why(lost)));
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("repoint a standby", error);
       // Another leads, or the database is away: whoever leads then looks at it anew.
     } finally {
       pointing.remove(node.id());
@@ -282,7 +280,8 @@ final class Followers {
         }
       }
       meant.put(node.id(), cluster.term());
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("record a standby's upstream", error);
       // It is looked at again.
     } finally {
       pointing.remove(node.id());

@@ -27,7 +27,22 @@ public record Means(
     EventEmitter emitter,
     Time time,
     Patience patience,
-    Patroni patroni) {
+    Patroni patroni,
+    ErrorListener errors) {
+
+  /** Receives errors that the supervisor handles by retrying, so that their cause is not lost. */
+  @FunctionalInterface
+  public interface ErrorListener {
+    /** Ignores all errors. */
+    ErrorListener NONE = (_, _) -> {};
+
+    /**
+     * Called from any thread, possibly many times a second.
+     *
+     * @param action a constant verb phrase, such as "store the open incident"
+     */
+    void failed(String action, Exception error);
+  }
 
   /** Of clusters that no Patroni decides about. */
   public Means(
@@ -39,7 +54,17 @@ public record Means(
       EventEmitter emitter,
       Time time,
       Patience patience) {
-    this(watches, records, leadership, servers, together, emitter, time, patience, Patroni.NONE);
+    this(
+        watches,
+        records,
+        leadership,
+        servers,
+        together,
+        emitter,
+        time,
+        patience,
+        Patroni.NONE,
+        ErrorListener.NONE);
   }
 
   Failover failover(Claim claim, FailoverReport report, Counsel counsel) {

@@ -2,7 +2,6 @@ package org.failoverdashboard.core.supervise;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -107,7 +106,7 @@ final class Resumption {
       return resume(claim, progress(claim, cluster), open, seen);
     } catch (LedgerException notNow) {
       state.leave();
-      open.blocked("no-progress", notNow.reason(), Map.of());
+      state.blocked(open, "no-progress", notNow.reason());
       return true;
     }
   }
@@ -142,7 +141,8 @@ final class Resumption {
       String reason = "an order names another primary, and whoever was to be promoted is gone";
       state.carryOut(claim, open, failover -> failover.giveWay(progress, "adopted", reason));
       return true;
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("read the progress of a failover", error);
       state.leave();
       return false;
     }
@@ -234,7 +234,7 @@ final class Resumption {
         state.carryOut(claim.knowing(true), open, failover -> failover.carryOnUnproved(progress));
         if (!state.isAt(claim)) {
           // Its standbys have their upstream back, and bear witness once they tried it.
-          state.hesitation().beginLongest();
+          state.retry().backOffToMax();
         }
       }
       case ALIVE -> {

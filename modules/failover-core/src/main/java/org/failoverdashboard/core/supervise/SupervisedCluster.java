@@ -18,6 +18,7 @@ import org.failoverdashboard.core.plan.FailoverReport;
 import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Switchover;
 import org.failoverdashboard.core.plan.SwitchoverReport;
+import org.failoverdashboard.core.supervise.SupervisorState.Trigger;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.DecisionPayload;
 import org.failoverdashboard.core.supervise.incidents.OpenIncident;
@@ -31,58 +32,50 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one supervised cluster, as this observer keeps it.
+ * Holds one cluster's {@link SupervisorState}, its open incident and its current failover on this
+ * instance.
  *
- * <pre>
- * state             begins when                                      leads to
- * calm              the primary takes writes                         suspected, acting (a switchover)
- * suspected         it cannot be used                                calm, told
- * told              that has lasted, or something may not be done    calm, acting
- * acting            a failover or switchover is claimed or resumed   calm, awaiting standby, hesitating
- * awaiting standby  it is done, and nobody confirms commits yet      calm, suspected
- * hesitating        something could not be done                      acting, calm
- * </pre>
- *
- * <p>Who hesitates still looks, and tells what it sees. One thread calls all but what says
- * otherwise.
- *
- * <p>What only one class reads stays there: {@link Resumption} keeps the failover that waits to be
- * carried on and how long its witnesses were asked, {@link Corrections} since when a switchover has
- * left the primary without writers, {@link ClusterSupervisor} when to look, ask and reattach again.
+ * <p>Only the supervisor thread calls these methods, unless a method says otherwise.
  */
 public final class SupervisedCluster {
-  /** A suspicion that has lasted so long is told as an incident; a hiccup is not. */
+  /** A shorter suspicion is not recorded as an incident. */
   private static final Duration TELL_AFTER = Duration.ofMillis(250);
+
+  /** Twice the default {@code wal_retrieve_retry_interval}. */
+  private static final Duration RECONNECT_TIME = Duration.ofSeconds(10);
 
   private final ClusterId cluster;
   private final Means means;
   private final Situation situation;
   private final ClusterCounsel counsel;
-  private final Hesitation hesitation;
+  private final RetryTimer retry;
 
-  /** Suspected or told; null while it is calm. */
+  /** The open incident, recorded or not yet; null if there is none. */
   private @Nullable OpenIncident incident;
 
-  /** Told by an observer that led before, to be taken over. */
+  /** An incident of a previous leader instance, waiting to be taken over. */
   private final AtomicReference<@Nullable ToldIncident> inherited = new AtomicReference<>();
 
   /**
-   * Told here, and then put aside for that of a failover which another leader had begun. The
-   * records keep one incident of a cluster, so that nobody else may know of it.
+   * A local incident that was displaced by the incident of a resumed failover. The control database
+   * keeps one open incident per cluster, so other instances may not know this one.
    */
   private @Nullable ToldIncident aside;
 
-  /** Ended here last; who read the records before that may still offer it. */
+  /** The last incident closed here. A stale read of the control database may still offer it. */
   private @Nullable UUID ended;
 
-  /** The last failover's commits wait for a standby: its incident goes on until one is back. */
-  private boolean awaitsStandby;
+  private SupervisorState state = SupervisorState.MONITORING;
 
-  /** The failover that it is at, or was at last. */
+  /** While waiting: when the last timed veto expires. */
+  private long waitsUntilNanos;
+
+  private long lastUnusableNanos;
+
+  /** The current or most recent failover. */
   private final AtomicReference<@Nullable Acting> actingOn = new AtomicReference<>();
 
   private @Nullable Undoing undoing;
@@ -92,26 +85,30 @@ public final class SupervisedCluster {
     this.means = means;
     this.situation = situation;
     this.counsel = new ClusterCounsel(cluster, means, situation);
-    this.hesitation = new Hesitation(means.time());
+    this.retry = new RetryTimer(means.time());
   }
 
-  Hesitation hesitation() {
-    return hesitation;
+  RetryTimer retry() {
+    return retry;
   }
 
-  // ---- the incident, and when it is told
+  private void transition(Trigger trigger) {
+    state = state.after(trigger);
+  }
+
+  // ---- incidents
 
   /** The incident's id; null when there is none. */
   @Nullable UUID current() {
     return incident == null ? null : incident.id();
   }
 
-  /** Nothing is to be done but to watch; where clients cannot write, that is for an operator. */
+  /** Updates the incident after a decision that takes no action. */
   void watching(Snapshot snapshot, Decision decision) {
     switch (snapshot.diagnosis().kind()) {
       case HEALTHY, DEGRADED, FOLLOWING -> recovered(snapshot);
       case COMMITS_STALLED, WRITES_STALLED -> {
-        if (!snapshot.circumstances().failoverRunning() && !awaitsStandby) {
+        if (!snapshot.circumstances().failoverRunning() && !expectsStall(snapshot)) {
           refused(snapshot, decision);
         }
       }
@@ -121,9 +118,9 @@ public final class SupervisedCluster {
           PRIMARY_DEAD,
           NO_PRIMARY,
           TWO_PRIMARIES -> {
-        // It may have been blocked for less: that would be told until something is done.
+        // Replace the recorded reason, which may no longer be what blocks the failover.
         boolean acting = snapshot.circumstances().failoverRunning();
-        if (incident != null && incident.isBlocked() && !acting && isLostForLong(snapshot)) {
+        if (hasReasonToReplace(snapshot) && !acting && isLostForLong(snapshot)) {
           refused(snapshot, decision);
         } else {
           tellIfItLasts(snapshot);
@@ -133,7 +130,7 @@ public final class SupervisedCluster {
     }
   }
 
-  /** So long a failover may take to begin. */
+  /** Returns whether the silence limit has passed. Until then a failover may be about to start. */
   private static boolean isLostForLong(Snapshot snapshot) {
     ClusterObservations seen = snapshot.observations();
     long limit = seen.cluster().policy().silenceLimit().toNanos();
@@ -142,24 +139,24 @@ public final class SupervisedCluster {
         .anyMatch(since -> snapshot.nowNanos() - since >= limit);
   }
 
-  /** The primary takes writes, or there need be none. */
+  /** Closes the incident: the primary accepts writes, or the cluster needs no primary. */
   void recovered(Snapshot snapshot) {
     OpenIncident open = incident;
     incident = null;
-    awaitsStandby = false;
+    transition(Trigger.RECOVER);
     if (open != null && open.told() && (means.leadership().leading() || open.endsHere())) {
       String reason =
           snapshot.diagnosis().kind() == Diagnosis.Kind.FOLLOWING
               ? snapshot.diagnosis().evidence()
-              : "the primary takes writes again";
+              : "the primary accepts writes again";
       open.phase(IncidentPhase.RECOVERED, means.observer(), reason, Map.of());
       end(open);
     }
   }
 
   /**
-   * Something should be done and may not or cannot. While the control database is away nobody
-   * leads, and each observer tells what it sees, as an incident of its own that it ends itself.
+   * Records that a required action is blocked. While the control database is unavailable there is
+   * no leader instance, so each instance opens and closes its own incident.
    */
   void refused(Snapshot snapshot, Decision decision) {
     if (!tellIfItLasts(snapshot)) {
@@ -176,11 +173,46 @@ public final class SupervisedCluster {
     }
     open.suspected(snapshot.diagnosis());
     Decision lasting = RuleTable.lasting(snapshot, decision);
-    open.blocked(lasting, RuleTable.failsOverIn(snapshot, lasting));
+    Optional<Duration> delay = RuleTable.failsOverIn(snapshot, lasting);
+    open.blocked(lasting, delay);
+    waitsUntilNanos = snapshot.nowNanos() + delay.orElse(Duration.ZERO).toNanos();
+    transition(delay.isPresent() ? Trigger.DELAY : Trigger.BLOCK);
+  }
+
+  /** Records that a failover or switchover cannot continue. */
+  public void blocked(OpenIncident open, String rule, String reason) {
+    open.blocked(rule, reason, Map.of());
+    transition(Trigger.BLOCK);
+  }
+
+  /** A primary that restarts during the wait needs no operator: the wait exists for that case. */
+  private boolean hasReasonToReplace(Snapshot snapshot) {
+    return switch (state) {
+      case BLOCKED -> true;
+      case WAITING -> snapshot.nowNanos() - waitsUntilNanos >= 0 || !isRestarting(snapshot);
+      case MONITORING, SUSPECTED, ACTING, AWAITING_STANDBY -> false;
+    };
+  }
+
+  private static boolean isRestarting(Snapshot snapshot) {
+    Diagnosis.Kind kind = snapshot.diagnosis().kind();
+    return kind.lost() || kind == Diagnosis.Kind.PRIMARY_REJECTING;
+  }
+
+  /** After a failover or a restart, commits wait until a synchronous standby has reconnected. */
+  private boolean expectsStall(Snapshot snapshot) {
+    return switch (state) {
+      case AWAITING_STANDBY -> true;
+      case WAITING ->
+          snapshot.diagnosis().kind() == Diagnosis.Kind.COMMITS_STALLED
+              && snapshot.nowNanos() - lastUnusableNanos < RECONNECT_TIME.toNanos();
+      case MONITORING, SUSPECTED, BLOCKED, ACTING -> false;
+    };
   }
 
   private boolean tellIfItLasts(Snapshot snapshot) {
     OpenIncident open = open(snapshot);
+    lastUnusableNanos = snapshot.nowNanos();
     boolean lasts = open.lasts(TELL_AFTER);
     if (lasts && means.leadership().leading()) {
       open.suspected(snapshot.diagnosis());
@@ -198,6 +230,7 @@ public final class SupervisedCluster {
   }
 
   private OpenIncident open(Snapshot snapshot) {
+    transition(Trigger.SUSPECT);
     OpenIncident open = incident;
     if (open == null) {
       NodeObservations primary = snapshot.observations().primary().orElse(null);
@@ -216,7 +249,7 @@ public final class SupervisedCluster {
     return open;
   }
 
-  /** Since when nobody can write there. */
+  /** Returns when the primary stopped accepting writes. */
   private static OptionalLong since(NodeObservations primary) {
     Long waiting = primary.writes().waitingSinceNanos();
     return primary.unusableSince().isEmpty() && waiting != null
@@ -224,7 +257,7 @@ public final class SupervisedCluster {
         : primary.unusableSince();
   }
 
-  /** A failover that has begun is carried on; its incident has been told by whoever began it. */
+  /** Returns the incident of a resumed failover. Its first events are already recorded. */
   OpenIncident carriedOn(Claim claim) {
     return carriedOn(claim.incident(), claim.electorate().oldPrimaryName());
   }
@@ -238,7 +271,7 @@ public final class SupervisedCluster {
   }
 
   /**
-   * @param sinceNanos when it began; empty where another observer told that, or this one before
+   * @param sinceNanos when the incident began; empty if its start was recorded earlier
    */
   private OpenIncident resumed(UUID id, String primary, OptionalLong sinceNanos) {
     if (incident != null) {
@@ -254,7 +287,7 @@ public final class SupervisedCluster {
     return open;
   }
 
-  /** A switchover begins that somebody ordered. */
+  /** Opens the incident of a requested switchover. */
   public OpenIncident ordered(PlacedOrder ordered, Decision decision, Claim claim) {
     return ordered(ordered, decision, claim.incident(), claim.electorate().cluster());
   }
@@ -275,7 +308,7 @@ public final class SupervisedCluster {
         Optional.ofNullable(decision.subject()).flatMap(of::node).map(Node::name).orElse("");
     payload.put("target", target);
     open.phase(IncidentPhase.ORDERED, ordered.by(), ordered.reason(), payload);
-    incident = open;
+    transition(Trigger.START);
     return open;
   }
 
@@ -287,7 +320,7 @@ public final class SupervisedCluster {
     return means.watches().cluster(cluster);
   }
 
-  /** Something was ordered and may not be done. */
+  /** Records that a requested operation was refused. */
   public void refused(PlacedOrder ordered, Decision decision) {
     means
         .emitter()
@@ -303,17 +336,18 @@ public final class SupervisedCluster {
                 "rule", decision.rule()));
   }
 
-  /** The failover has told everything there is to tell. */
+  /** Closes the incident of a finished failover or switchover. */
   public void completed() {
     OpenIncident open = incident;
     incident = null;
+    transition(
+        open != null && open.awaitsStandby() ? Trigger.COMPLETE_WITHOUT_STANDBY : Trigger.COMPLETE);
     if (open != null) {
-      awaitsStandby = open.awaitsStandby();
       end(open);
     }
   }
 
-  /** Leaves a record of it, so that whoever leads by then ends it. */
+  /** Stores the incident as open, so that any later leader instance can close it. */
   public void keep(OpenIncident open) {
     if (open.kept()) {
       return;
@@ -321,13 +355,14 @@ public final class SupervisedCluster {
     try {
       means.records().opened(new ToldIncident(open.id(), cluster, open.primary()));
       open.keep(true);
-    } catch (LedgerException notNow) {
-      // It is kept when it is told again.
+    } catch (LedgerException error) {
+      means.errors().failed("store the open incident", error);
+      // The next update of the incident retries.
       open.endHere();
     }
   }
 
-  /** Should this observer be gone, or at something else, before it can end what only it knows. */
+  /** Stores an incident that only this instance knows, in case this instance cannot close it. */
   private void keepOwn(OpenIncident open) {
     if (open.endsHere()) {
       keep(open);
@@ -347,20 +382,20 @@ public final class SupervisedCluster {
   private void forget(ToldIncident over) {
     try {
       means.records().ended(over.id());
-    } catch (LedgerException later) {
+    } catch (LedgerException error) {
+      means.errors().failed("close the incident", error);
       inherited.set(over);
     }
   }
 
-  /** An incident is recorded that has not ended. Called from any thread. */
+  /** Queues a stored open incident. Any thread may call this. */
   void offer(ToldIncident recorded) {
     inherited.set(recorded);
   }
 
   /**
-   * Takes over what an earlier leader told, or what was put aside, unless there is something of our
-   * own to tell of. The records are read while a failover runs, too, and have its incident until
-   * its end.
+   * Takes over a queued or displaced incident, unless a local incident is already recorded. The
+   * queued incident may be stale, because the control database is also read during a failover.
    */
   void inherit() {
     ToldIncident recorded = inherited.getAndSet(null);
@@ -379,26 +414,27 @@ public final class SupervisedCluster {
     }
   }
 
-  // ---- the failover or switchover that it is at
+  // ---- the current failover or switchover
 
   private record Acting(UUID failover, Stage stage) {}
 
   private enum Stage {
     UNDER_WAY,
     ENDED,
-    /** The records were found to have it as running since, by a reading that may be older. */
+    /** One read since the end still listed it as running. That read may be stale. */
     FOUND_RUNNING
   }
 
-  /** Asked from any thread. */
+  /** Returns whether this supervisor holds the claim. Any thread may call this. */
   boolean isAt(Claim claim) {
     Acting own = actingOn.get();
     return own != null && own.failover().equals(claim.id());
   }
 
   /**
-   * Told by whoever reads the records, after each reading. The second one after its end began later
-   * than that: the control database has lost the end, and would take no other claim.
+   * Notes that a read of the control database listed the failover as running. The second such read
+   * after its end cannot be stale: the control database lost the end, and accepts no new claim
+   * until the failover is resumed and ended again.
    */
   void recordedAsRunning(Claim claim) {
     UUID id = claim.id();
@@ -412,15 +448,19 @@ public final class SupervisedCluster {
             });
   }
 
-  /** From here on nobody else of this observer begins with that failover. */
+  /** Takes the claim, so that it is not queued for resumption. */
   public void at(Claim claim) {
     actingOn.set(new Acting(claim.id(), Stage.UNDER_WAY));
     situation.failoverBegan(cluster);
+    transition(Trigger.START);
   }
 
-  /** Whoever asks next may carry it on again. */
+  /** Releases the claim, so that the failover can be resumed. */
   void leave() {
     actingOn.set(null);
+    if (state == SupervisorState.ACTING) {
+      transition(incident != null && incident.isBlocked() ? Trigger.BLOCK : Trigger.SUSPECT);
+    }
   }
 
   private void endRecorded() {
@@ -432,7 +472,7 @@ public final class SupervisedCluster {
     FailoverEnd of(Failover failover) throws InterruptedException;
   }
 
-  /** The failover of that claim, which tells its steps to that incident; see {@link #ended}. */
+  /** Creates the failover for a claim. Pass its result to {@link #ended}. */
   Failover failover(Claim claim, OpenIncident open) {
     FailoverReport report = open.report(claim.electorate().cluster().name(), claim.term());
     return means.failover(spared(claim), report, counsel);
@@ -450,7 +490,7 @@ public final class SupervisedCluster {
   public void switchOver(Claim claim, OpenIncident open, SwitchoverCourse course)
       throws InterruptedException {
     Cluster of = claim.electorate().cluster();
-    // A target that left the inventory meanwhile is not promoted any more: all is given back.
+    // If the target was removed from the inventory, the switchover is rolled back.
     Node target =
         of.node(Objects.requireNonNull(claim.target()))
             .or(() -> of.node(claim.electorate().oldPrimary()))
@@ -459,102 +499,57 @@ public final class SupervisedCluster {
     switch (course.of(means.switchover(spared(claim), target, report, counsel))) {
       case FailoverEnd.Completed _, FailoverEnd.Abandoned _ -> {
         endRecorded();
-        // No cool-down follows on what was planned.
+        // A planned switchover starts no cool-down.
         situation.failoverAbandoned(cluster);
         completed();
       }
       case FailoverEnd.Suspended suspended -> {
         leave();
         undoing = suspended.undoing() == null ? undoing : new Undoing(claim, suspended.undoing());
-        hesitation.begin();
-        open.blocked("suspended", suspended.reason(), Map.of());
+        retry.backOff();
+        blocked(open, "suspended", suspended.reason());
       }
     }
   }
 
-  /** A switchover that this observer began to undo, and why. */
+  /** A switchover that this instance started to roll back, and why. */
   private record Undoing(Claim switchover, String reason) {}
 
-  /** Null when this observer did not begin to undo it. */
+  /** Returns the rollback reason, or null if this instance started no rollback. */
   @Nullable String undoing(Claim claim) {
     Undoing own = undoing;
     return own != null && own.switchover().id().equals(claim.id()) ? own.reason() : null;
   }
 
   /**
-   * What a command works on is neither cut nor counted: it may be another server a moment later.
-   * Regions may have been closed since the failover was recorded.
+   * Excludes nodes that a rejoin command may replace at any moment, and regions that were closed
+   * after the failover was recorded.
    */
   private Claim spared(Claim claim) {
     return claim.sparing(situation.beingReplaced(cluster)).closing(situation.closed());
   }
 
-  /** Its failover has ended, or stands still. */
+  /** Handles a completed, abandoned or suspended failover. */
   void ended(OpenIncident open, FailoverEnd end) {
     switch (end) {
       case FailoverEnd.Completed _ -> {
         endRecorded();
         situation.failoverCompleted(cluster);
-        hesitation.end();
+        retry.reset();
         completed();
       }
       case FailoverEnd.Abandoned abandoned -> {
         endRecorded();
         situation.failoverAbandoned(cluster);
-        hesitation.beginLongest();
-        open.blocked(abandoned.rule(), abandoned.reason(), Map.of());
+        retry.backOffToMax();
+        blocked(open, abandoned.rule(), abandoned.reason());
         keep(open);
       }
       case FailoverEnd.Suspended suspended -> {
         leave();
-        hesitation.begin();
-        open.blocked("suspended", suspended.reason(), Map.of());
+        retry.backOff();
+        blocked(open, "suspended", suspended.reason());
       }
-    }
-  }
-
-  // ---- the next try
-
-  /** After something could not be done, how long until the next try: ever longer. */
-  static final class Hesitation {
-    private static final Duration FIRST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofSeconds(5);
-
-    private final Time time;
-    private Duration next = FIRST;
-    private @Nullable Long notBeforeNanos;
-
-    Hesitation(Time time) {
-      this.time = time;
-    }
-
-    boolean tooSoon() {
-      return notBeforeNanos != null && time.nanoTime() - notBeforeNanos < 0;
-    }
-
-    void begin() {
-      begin(next);
-      Duration doubled = next.multipliedBy(2);
-      next = doubled.compareTo(LONGEST) < 0 ? doubled : LONGEST;
-    }
-
-    /**
-     * What was just done and undone shall not be done again soon. Standbys that got their upstream
-     * back connect within this time, should there be anything to connect to ({@code
-     * wal_retrieve_retry_interval}, PostgreSQL manual, 19.6.3).
-     */
-    void beginLongest() {
-      next = LONGEST;
-      begin(LONGEST);
-    }
-
-    private void begin(Duration pause) {
-      notBeforeNanos = time.nanoTime() + pause.toNanos();
-    }
-
-    void end() {
-      next = FIRST;
-      notBeforeNanos = null;
     }
   }
 }

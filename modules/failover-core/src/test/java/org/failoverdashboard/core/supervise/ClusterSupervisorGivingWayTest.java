@@ -80,7 +80,8 @@ class ClusterSupervisorGivingWayTest {
                 room.emitter(),
                 room,
                 Patience.DEFAULT,
-                new KnowsNobody()));
+                new UnconfiguredPatroni(),
+                Means.ErrorListener.NONE));
     supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(supervisor.consider()).isEqualTo(Next.AT_ONCE);
@@ -100,7 +101,7 @@ class ClusterSupervisorGivingWayTest {
     }
   }
 
-  private static final class KnowsNobody implements Patroni {
+  private static final class UnconfiguredPatroni implements Patroni {
     @Override
     public boolean decides(ClusterId cluster) {
       return true;

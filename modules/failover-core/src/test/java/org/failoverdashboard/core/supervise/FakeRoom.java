@@ -23,6 +23,7 @@ import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.core.supervise.fleet.FleetBrake;
 import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.core.supervise.incidents.EventEmitter;
+import org.failoverdashboard.core.supervise.orders.Patroni;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.Leftover;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
@@ -60,6 +61,7 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   public final FakeRecords records = new FakeRecords();
   public final FakeServers servers = new FakeServers();
   public final List<DomainEvent> told = new ArrayList<>();
+  public final List<String> errors = new ArrayList<>();
   public TestCluster seen;
 
   /** Beside the one that is supervised. */
@@ -151,7 +153,17 @@ public final class FakeRoom implements ClusterWatches, Together, ControlDatabase
   }
 
   public Means means() {
-    return new Means(this, records, records, servers, this, emitter, this, Patience.DEFAULT);
+    return new Means(
+        this,
+        records,
+        records,
+        servers,
+        this,
+        emitter,
+        this,
+        Patience.DEFAULT,
+        Patroni.NONE,
+        (action, error) -> errors.add(action + ": " + error.getMessage()));
   }
 
   public Claim claim() {

@@ -225,7 +225,7 @@ class ResumptionEvidenceTest {
     resume(room.claim());
 
     assertThat(room.records.log).contains("completed");
-    assertThat(state.hesitation().tooSoon()).isFalse();
+    assertThat(state.retry().tooSoon()).isFalse();
   }
 
   private boolean resume(Claim claim) throws InterruptedException {

@@ -58,7 +58,7 @@ class SupervisedClusterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"HEALTHY, the primary takes writes again", "FOLLOWING, as the test says"})
+  @CsvSource({"HEALTHY, the primary accepts writes again", "FOLLOWING, as the test says"})
   void itsEndSaysThatThePrimaryWritesUnlessThereNeedBeNone(Kind kind, String reason)
       throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
@@ -135,6 +135,22 @@ class SupervisedClusterTest {
 
     assertThat(room.servers.log).containsExactly("release alpha");
     assertThat(room.records.log).endsWith("abandoned");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SWITCHOVER, gamma, start a switchover",
+    "FAILOVER, gamma, record a refused operation",
+    "ADOPT, alpha, record the new primary"
+  })
+  void reportsWhyAnOperationCouldNotBeRecorded(PlacedOrder.Kind kind, String target, String action)
+      throws InterruptedException {
+    room.records.changed = true;
+
+    supervisor.carryOut(room.order(kind, target, "maintenance"));
+    supervisor.consider();
+
+    assertThat(room.errors).singleElement().asString().matches(action + ": .+");
   }
 
   private Claim switchover(NodeId target) {

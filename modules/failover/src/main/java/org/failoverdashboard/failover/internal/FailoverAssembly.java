@@ -1,9 +1,9 @@
 package org.failoverdashboard.failover.internal;
 
 import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.failoverdashboard.core.api.Order;
 import org.failoverdashboard.core.domain.StormBrake;
-import org.failoverdashboard.core.plan.LedgerException;
 import org.failoverdashboard.core.plan.Patience;
 import org.failoverdashboard.core.readiness.Equipment;
 import org.failoverdashboard.core.supervise.ClusterSupervisor;
@@ -34,6 +33,7 @@ import org.failoverdashboard.failover.api.ReadinessChanged;
 import org.failoverdashboard.failover.api.ReadinessService;
 import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.failover.api.TakeOvers;
+import org.failoverdashboard.failover.internal.PeriodicJobRunner.Job;
 import org.failoverdashboard.failover.internal.ledger.JdbcLedger;
 import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
 import org.failoverdashboard.failover.internal.moves.MoveSchedule;
@@ -183,10 +183,13 @@ public final class FailoverAssembly {
   private final RegionMoves moves;
   private final MoveSchedule moveSchedule;
   private final StoredAppointments appointments;
+  private final RateLimitedErrorLog errors;
+  private final PeriodicJobRunner jobs;
 
   public FailoverAssembly(Surroundings given) {
     String observer = given.watches().observer();
     this.given = given;
+    this.errors = new RateLimitedErrorLog(LOG::log, given.time());
     // The lease belongs to this run: a restarted observer is another one.
     this.lease = new Lease(given.database(), observer + "/" + given.ids().next(), given.time());
     this.candidacy = new Candidacy(lease, given.inventory(), this::isNeeded);
@@ -309,6 +312,21 @@ public final class FailoverAssembly {
             given.ids(),
             given.time(),
             ledger::hasBegun);
+    this.jobs =
+        new PeriodicJobRunner(
+            List.of(
+                new Job("read the circuit breaker state", recordedBrake::read),
+                new Job("read the instances", () -> situation.observers(votes.observers())),
+                new Job("read the running failovers", supervisors::readRecords),
+                new Job("advance evacuations and failbacks", moveSchedule::tend),
+                new Job("start scheduled switchovers", appointments::tend),
+                new Job("read the pending operations", supervisors::readOrders),
+                new Job("rejoin former primaries", rejoiner::tend),
+                new Job("switch back after drills", drills::sendBack),
+                new Job("expire approval requests", approvals::expire),
+                new Job("read the ownership records", titles::read)),
+            errors,
+            given.control()::silent);
   }
 
   private boolean isNeeded() {
@@ -362,7 +380,16 @@ public final class FailoverAssembly {
         emitter,
         given.time(),
         Patience.DEFAULT,
-        patroni);
+        patroni,
+        (action, error) -> errors.failed(action, nameOf(cluster), error));
+  }
+
+  private String nameOf(ClusterId cluster) {
+    return given
+        .watches()
+        .cluster(cluster)
+        .map(seen -> seen.observations().cluster().name())
+        .orElseGet(cluster::toString);
   }
 
   private Rejoiner rejoiner() {
@@ -459,29 +486,17 @@ public final class FailoverAssembly {
   /** Does what is due now. */
   public void perform(Duty duty) {
     switch (duty) {
-      case LEAD ->
-          asking(() -> {
-            candidacy.renew();
-            given.control().answered();
-          });
-      case RECORDS ->
-          asking(() -> {
-            recordedBrake.read();
-            situation.observers(votes.observers());
-            supervisors.readRecords();
-            moveSchedule.tend();
-            appointments.tend();
-            supervisors.readOrders();
-            rejoiner.tend();
-            drills.sendBack();
-            approvals.expire();
-            titles.read();
-          });
+      case LEAD -> run("renew the leader lease", this::renewLease);
+      case RECORDS -> {
+        if (given.control().migrated()) {
+          jobs.runAll();
+        }
+      }
       case RECONSIDER -> supervisors.wakeAll();
       case REHEARSE -> supervisors.rehearse();
       case REHEARSE_RECORDS -> supervisors.rehearseRecords();
       case FENCES -> fenceKeeper.tend();
-      case SLOTS -> asking(slotKeeper::tend);
+      case SLOTS -> run("maintain replication slots", slotKeeper::tend);
       case READINESS -> {
         if (titles.known()) {
           readiness.tend();
@@ -509,7 +524,7 @@ public final class FailoverAssembly {
       Thread.currentThread().interrupt();
     }
     supervisors.stopAll();
-    asking(lease::release);
+    run("release the leader lease", lease::release);
   }
 
   /**
@@ -528,7 +543,7 @@ public final class FailoverAssembly {
       if (situation.isActing() && now - led >= Duty.LEAD.every().toNanos()) {
         led = now;
         perform(Duty.LEAD);
-        asking(supervisors::readRecords);
+        run("read the running failovers", supervisors::readRecords);
         supervisors.wakeAll();
       }
       given.time().sleep(Duration.ofMillis(20));
@@ -536,20 +551,20 @@ public final class FailoverAssembly {
     }
   }
 
-  @FunctionalInterface
-  private interface Question {
-    void ask() throws SQLException, LedgerException;
+  /** Any SQL error here counts as an outage, because no failover can start without the lease. */
+  private void renewLease() throws SQLException {
+    try {
+      candidacy.renew();
+      given.control().answered();
+    } catch (SQLException error) {
+      given.control().silent(String.valueOf(error.getMessage()));
+      throw error;
+    }
   }
 
-  private void asking(Question question) {
-    if (!given.control().migrated()) {
-      return;
-    }
-    try {
-      question.ask();
-    } catch (SQLException | LedgerException failure) {
-      LOG.log(Level.WARNING, "the control database does not answer: {0}", failure.getMessage());
-      given.control().silent(String.valueOf(failure.getMessage()));
+  private void run(String action, PeriodicJobRunner.Task task) {
+    if (given.control().migrated()) {
+      jobs.run(new Job(action, task));
     }
   }
 }

@@ -28,15 +28,15 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers everything a decision is made from, for all clusters of one observer. */
 public final class Situation {
   /** After a fence failed, how long until the next try: ever longer. */
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-
-  private static final int MOST_DOUBLINGS = 3;
+  private static final Backoff FENCE_RETRY =
+      new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private record NotFenced(String why, int failures, long untilNanos) {}
 
@@ -81,7 +81,7 @@ public final class Situation {
   public void notFenced(NodeId node, String why) {
     NotFenced before = notFenced.get(node);
     int failures = before == null ? 0 : before.failures();
-    long pause = FIRST_PAUSE.toNanos() << Math.min(failures, MOST_DOUBLINGS);
+    long pause = FENCE_RETRY.delay(failures + 1L).toNanos();
     notFenced.put(node, new NotFenced(why, failures + 1, time.nanoTime() + pause));
   }
 

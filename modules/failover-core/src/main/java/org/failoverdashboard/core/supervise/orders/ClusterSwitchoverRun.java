@@ -101,7 +101,8 @@ final class ClusterSwitchoverRun {
         OpenIncident open = state.carriedOn(begun.incident(), led.node().name());
         new Course(ordered.at(now), across.to(), now, open, token).follow();
       }
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("record a cluster switchover step", error);
       // Whoever leads goes on with the step that is recorded.
     }
   }
@@ -351,7 +352,7 @@ final class ClusterSwitchoverRun {
           stray == null
               ? seen(cluster).cluster().name() + " takes no writes"
               : stray.name() + " takes writes, and was not told to";
-      open.blocked(ClusterSwitchoverRules.RULE, why, Map.of());
+      state.blocked(open, ClusterSwitchoverRules.RULE, why);
       state.keep(open);
       end(Outcome.NOTHING, why + ": see who leads, and what Patroni says of standby_cluster");
       return null;

@@ -55,7 +55,8 @@ public final class Orders {
     try {
       means.records().answer(ordered, decision, token);
       state.refused(ordered, decision);
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("record a refused operation", error);
       // It stays recorded as waiting, and is offered again until it has expired.
     }
   }
@@ -85,7 +86,8 @@ public final class Orders {
       Claim claim = means.records().claim(ordered.id(), incident, electorate, decision, token);
       state.at(claim);
       state.switchOver(claim, state.ordered(ordered, decision, claim), Switchover::begin);
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("start a switchover", error);
       // It stays recorded as waiting, and is offered again until it has expired.
     }
   }

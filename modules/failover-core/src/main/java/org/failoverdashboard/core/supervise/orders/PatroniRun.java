@@ -104,7 +104,8 @@ public final class PatroniRun {
     if (follows) {
       try {
         means.records().withdraw(seen.cluster().id(), token);
-      } catch (LedgerException notNow) {
+      } catch (LedgerException error) {
+        means.errors().failed("withdraw the primary", error);
         // It is tried again at the next look.
       }
     }
@@ -142,7 +143,8 @@ public final class PatroniRun {
                 return any;
               });
       end(ordered, decision, course, course.follow(answer), token);
-    } catch (LedgerException notNow) {
+    } catch (LedgerException error) {
+      means.errors().failed("hand an operation to Patroni", error);
       // It stays recorded as waiting, and is offered again until it has expired.
     }
   }
@@ -215,7 +217,8 @@ public final class PatroniRun {
     course.end(words);
     try {
       means.records().answer(ordered, PatroniRules.ended(decision, outcome, words), token);
-    } catch (LedgerException later) {
+    } catch (LedgerException error) {
+      means.errors().failed("record Patroni's result", error);
       // Whoever reads it finds that it was handed over and has no answer.
     }
   }
@@ -369,7 +372,7 @@ public final class PatroniRun {
         report.released(before.get(), words);
         state.completed();
       } else {
-        open.blocked(PatroniRules.RULE, words, Map.of());
+        state.blocked(open, PatroniRules.RULE, words);
         state.keep(open);
       }
     }

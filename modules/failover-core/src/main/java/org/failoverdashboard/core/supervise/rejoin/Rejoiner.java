@@ -31,6 +31,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -50,8 +51,7 @@ public final class Rejoiner {
   /** A base copy takes cores, disks and lines; the first writes on the new primary come first. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
-  private static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+  private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /**
    * A node that has to be made a standby anew.
@@ -71,25 +71,26 @@ public final class Rejoiner {
       boolean onlyCopy) {}
 
   /**
-   * @param pause until the next attempt
-   * @param sinceNanos from where on it counts: a command may take hours, and so may the replay
+   * @param count the attempts so far
+   * @param sinceNanos the start of the retry delay; the command and the replay may take hours
    * @param last null before the first
    * @param comesBack whether the node was seen starting or replaying since
    */
-  private record Attempts(
-      Duration pause, long sinceNanos, @Nullable Attempt last, boolean comesBack) {
+  private record Attempts(long count, long sinceNanos, @Nullable Attempt last, boolean comesBack) {
+    Duration pause() {
+      return count == 0 ? CALM : RETRY.delay(count);
+    }
+
     Attempts next(Attempt attempt) {
-      Duration doubled = pause.equals(CALM) ? FIRST_PAUSE : pause.multipliedBy(2);
-      Duration next = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
-      return new Attempts(next, attempt.begunNanos(), attempt, false);
+      return new Attempts(count + 1, attempt.begunNanos(), attempt, false);
     }
 
     Attempts ended(long nowNanos) {
-      return new Attempts(pause, nowNanos, last, comesBack);
+      return new Attempts(count, nowNanos, last, comesBack);
     }
 
     Attempts comingBack(long nowNanos) {
-      return new Attempts(pause, nowNanos, last, true);
+      return new Attempts(count, nowNanos, last, true);
     }
   }
 
@@ -342,7 +343,7 @@ public final class Rejoiner {
   }
 
   private Attempts calm() {
-    return new Attempts(CALM, time.nanoTime(), null, false);
+    return new Attempts(0, time.nanoTime(), null, false);
   }
 
   private void start(Stranded stranded) {

@@ -81,7 +81,8 @@ class PatroniRunTest implements Patroni {
             room.emitter(),
             time,
             Patience.DEFAULT,
-            this);
+            this,
+            Means.ErrorListener.NONE);
     return room.supervisor(means);
   }
 

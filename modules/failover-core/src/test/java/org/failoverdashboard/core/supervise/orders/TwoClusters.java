@@ -150,7 +150,8 @@ abstract class TwoClusters implements Patroni {
             room.emitter(),
             time,
             Patience.DEFAULT,
-            this);
+            this,
+            Means.ErrorListener.NONE);
     Begun begun = recorded == null ? null : new Begun(recorded, new UUID(0, 8), alpha, BEFORE);
     ClusterSupervisor supervisor = room.supervisor(means);
     supervisor.carryOut(

@@ -1,0 +1,114 @@
+package org.failoverdashboard.core.supervise;
+
+import static org.failoverdashboard.monitoring.api.observations.FailureKind.Meaning.DEAD_AFTER_SILENCE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import org.failoverdashboard.core.supervise.ClusterSupervisor.Next;
+import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.failoverdashboard.regions.api.time.Backoff;
+import org.failoverdashboard.regions.api.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes the standbys of a suspected primary for evidence that it has failed.
+ *
+ * <p>Polling is fast while the evidence is likely to change: just after a failure, and around the
+ * expiry of the silence limit. Otherwise it backs off to the probe interval, because a suspicion
+ * can last indefinitely, for example with an untrusted certificate.
+ */
+final class WitnessPoller {
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(400);
+  private static final Duration FAST_WINDOW = Duration.ofSeconds(2);
+
+  /** Polling without a delay would slow down the responses and other clusters' promotions. */
+  private static final Duration MIN_DELAY = Duration.ofMillis(2);
+
+  /** Before the silence limit no response is proof, and keepalive requests need the connections. */
+  private static final Duration BEFORE_LIMIT = Duration.ofMillis(50);
+
+  /** Up to this many suspected clusters share the polling rate of one. */
+  private static final long MAX_SHARING = 50;
+
+  private final Means means;
+  private final Situation situation;
+  private @Nullable Failure failure;
+  private long failureSeenNanos;
+  private long nextRoundNanos;
+  private long slowRounds;
+
+  WitnessPoller(Means means, Situation situation) {
+    this.means = means;
+    this.situation = situation;
+  }
+
+  /** Probes the witnesses if a round is due. Any delay comes first, so results are used at once. */
+  Next poll(ClusterObserved observed) throws InterruptedException {
+    ClusterObservations seen = observed.observations();
+    Time time = means.time();
+    long now = time.nanoTime();
+    Failure current = Failure.of(seen);
+    if (!current.equals(failure)) {
+      failure = current;
+      failureSeenNanos = now;
+      nextRoundNanos = now;
+    }
+    boolean fast = now - failureSeenNanos < FAST_WINDOW.toNanos() || current.isNearLimit(now);
+    if (nextRoundNanos - now > 0) {
+      if (!fast) {
+        // Do not sleep: this thread must stay free for new observations and requests.
+        return Next.WHEN_WOKEN;
+      }
+      if (slowRounds == 0) {
+        time.sleep(Duration.ofNanos(nextRoundNanos - now));
+      }
+    }
+    List<Node> witnesses =
+        seen.others().stream()
+            .filter(node -> node.current().isPresent())
+            .map(NodeObservations::node)
+            .toList();
+    means.watches().look(seen.cluster().id(), witnesses, PROBE_TIMEOUT);
+    slowRounds = fast ? 0 : slowRounds + 1;
+    Backoff backoff = new Backoff(BEFORE_LIMIT, seen.cluster().policy().probeInterval());
+    now = time.nanoTime();
+    nextRoundNanos = now + (fast ? fastDelay(current, now) : backoff.delay(slowRounds).toNanos());
+    return Next.AT_ONCE;
+  }
+
+  private long fastDelay(Failure current, long now) {
+    long shared = MIN_DELAY.toNanos() * Math.clamp(situation.suspected(), 1, MAX_SHARING);
+    return Math.max(shared, Math.min(current.untilLimit(now), BEFORE_LIMIT.toNanos()));
+  }
+
+  /** Identifies one failure of the primary. Any change restarts fast polling. */
+  private record Failure(
+      long term, OptionalLong sinceNanos, FailureKind.@Nullable Meaning meaning, Duration limit) {
+    static Failure of(ClusterObservations seen) {
+      return new Failure(
+          seen.cluster().term(),
+          seen.primary().map(NodeObservations::unusableSince).orElseGet(OptionalLong::empty),
+          seen.primary()
+              .flatMap(NodeObservations::failure)
+              .map(failed -> failed.kind().meaning())
+              .orElse(null),
+          seen.cluster().policy().silenceLimit());
+    }
+
+    boolean isNearLimit(long now) {
+      return sinceNanos.isPresent()
+          && Math.abs(sinceNanos.getAsLong() + limit.toNanos() - now) < FAST_WINDOW.toNanos();
+    }
+
+    /** Returns the nanoseconds until the silence limit expires; 0 if it does not apply. */
+    long untilLimit(long now) {
+      return meaning == DEAD_AFTER_SILENCE ? sinceNanos.orElse(now) + limit.toNanos() - now : 0;
+    }
+  }
+}
