@@ -70,7 +70,7 @@ public class ProbeMetrics {
   private void count(ProbeResult result) {
     switch (result) {
       case ProbeResult.Answered(var state) -> answers.update(state.roundTrip());
-      case ProbeResult.Failed(FailureKind kind, _) ->
+      case ProbeResult.Failed(FailureKind kind, _, _) ->
           Objects.requireNonNull(failures.get(kind)).inc();
     }
   }

@@ -153,7 +153,9 @@ public final class FailoverBench {
     // A silent primary of an asynchronous cluster is replaced only where its owner wants it so.
     String whenSilent = settings.sync() ? null : "fail_over";
     PolicyForm policy =
-        PolicyForm.losing(maxLoss, 0L, 0L).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent);
+        PolicyForm.losing(maxLoss, 0L, 0L)
+            .with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, whenSilent)
+            .with(PolicyField.PROFILE, settings.profile().word());
     return withPolicy(inventory, policy);
   }
 

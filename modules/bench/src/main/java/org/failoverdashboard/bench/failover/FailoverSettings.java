@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.lab.LabSpec;
 import org.failoverdashboard.launcher.Arguments;
 import org.failoverdashboard.launcher.LauncherException;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 
 /**
  * What {@code bench failover} is asked for.
@@ -24,9 +25,19 @@ record FailoverSettings(
     Duration settle,
     List<Scenario> scenarios,
     int walSegmentMegabytes,
-    Map<String, String> server) {
+    Map<String, String> server,
+    TimingProfile profile) {
   private static final Set<String> OPTIONS =
-      Set.of("runs", "sync", "latency", "proxies", "settle", "scenario", "set", "wal-segment-mb");
+      Set.of(
+          "runs",
+          "profile",
+          "sync",
+          "latency",
+          "proxies",
+          "settle",
+          "scenario",
+          "set",
+          "wal-segment-mb");
 
   static FailoverSettings parse(List<String> arguments) {
     Arguments parsed = Arguments.parse(arguments, OPTIONS);
@@ -39,6 +50,10 @@ record FailoverSettings(
       throw new LauncherException(
           "Latency and partitions are made by proxies: remove --proxies off.");
     }
+    TimingProfile profile = TimingProfile.of(parsed.option("profile", "fastest"));
+    if (profile == null) {
+      throw new LauncherException("--profile must be balanced or fastest.");
+    }
     return new FailoverSettings(
         parsed.count("runs", 20),
         parsed.isOn("sync", true),
@@ -47,7 +62,8 @@ record FailoverSettings(
         Duration.ofSeconds(parsed.count("settle", 30)),
         scenarios,
         parsed.walSegment(LabSpec.WAL_SEGMENT_MEGABYTES),
-        parsed.settings("set"));
+        parsed.settings("set"),
+        profile);
   }
 
   /**

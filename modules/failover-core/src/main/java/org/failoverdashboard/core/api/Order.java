@@ -34,8 +34,9 @@ public record Order(Actor actor, String reason, @Nullable NodeId target, Set<Str
           "no-room",
           "silent-without-quorum");
 
-  /** The guard that every manual request overrides implicitly. */
-  private static final String MISSING_ORDER = "automatic-failover-off";
+  /** Guards that hold back only automatic failovers. Every manual request overrides them. */
+  private static final Set<String> AUTOMATIC_ONLY =
+      Set.of("automatic-failover-off", "shutdown-grace", "data-loss-delay");
 
   /**
    * @throws IllegalArgumentException if an id cannot be overridden
@@ -50,7 +51,7 @@ public record Order(Actor actor, String reason, @Nullable NodeId target, Set<Str
 
   /** Whether this request overrides the given guard or rule. */
   public boolean lifts(String id) {
-    return id.equals(MISSING_ORDER) || lifts.contains(id);
+    return AUTOMATIC_ONLY.contains(id) || lifts.contains(id);
   }
 
   /** Whether the request is present and overrides the given guard or rule. */

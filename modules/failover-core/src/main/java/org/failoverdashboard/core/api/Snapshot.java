@@ -82,7 +82,8 @@ public record Snapshot(
 
   /** Returns a copy in which the given time has passed. */
   public Snapshot after(Duration time) {
-    return new Snapshot(observations, diagnosis, votes, circumstances.after(time), nowNanos);
+    return new Snapshot(
+        observations, diagnosis, votes, circumstances.after(time), nowNanos + time.toNanos());
   }
 
   /** Returns a copy in which the primary has just failed and all instances agree. */

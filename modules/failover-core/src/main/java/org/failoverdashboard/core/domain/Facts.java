@@ -47,13 +47,24 @@ public record Facts(
   static final String SEEN_BY_OTHERS = "seen-by-others";
 
   public static Facts of(Snapshot snapshot) {
+    return of(snapshot, Guard.vetoes(snapshot));
+  }
+
+  /** Returns whether the best candidate may lack data and the policy would promote it anyway. */
+  static boolean acceptsPossibleLoss(Snapshot snapshot) {
+    Facts facts = of(snapshot, new Guard.Vetoes(List.of(), List.of()));
+    Loss loss = facts.loss();
+    return loss != null && !loss.isExcluded() && facts.lossRefused().isEmpty();
+  }
+
+  private static Facts of(Snapshot snapshot, Guard.Vetoes guards) {
     Electorate electorate = electorate(snapshot).orElse(null);
     List<NodeObservations> writable =
         snapshot.observations().nodes().stream()
             .filter(node -> takesWrites(snapshot, node))
             .toList();
     if (electorate == null) {
-      return new Facts(snapshot, null, List.of(), null, Guard.vetoes(snapshot), writable);
+      return new Facts(snapshot, null, List.of(), null, guards, writable);
     }
     List<Reading> readings = readings(snapshot);
     List<Candidate> candidates = Candidates.of(electorate, readings);
@@ -63,7 +74,7 @@ public record Facts(
             .findFirst()
             .map(best -> Losses.of(electorate, readings, best))
             .orElse(null);
-    return new Facts(snapshot, electorate, candidates, loss, Guard.vetoes(snapshot), writable);
+    return new Facts(snapshot, electorate, candidates, loss, guards, writable);
   }
 
   /**

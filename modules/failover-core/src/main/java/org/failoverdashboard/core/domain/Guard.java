@@ -84,6 +84,18 @@ public enum Guard {
           "the last failover ended less than %s ago (the policy's cool-down period)"
               .formatted(Amounts.time(policy(snapshot).coolDown()))),
 
+  SHUTDOWN_GRACE(
+      "start the primary, wait, or fail over now",
+      FailoverDelays::afterShutdown,
+      snapshot ->
+          "the primary was shut down normally, and the policy waits %s for it to restart"
+              .formatted(Amounts.time(policy(snapshot).shutdownGrace()))),
+  DATA_LOSS_DELAY(
+      "start the primary, wait, or fail over now",
+      FailoverDelays::beforeDataLoss,
+      snapshot ->
+          "a failover may lose data, so the policy waits %s for the primary to return"
+              .formatted(Amounts.time(policy(snapshot).dataLossDelay()))),
   NOT_ENOUGH_OBSERVERS(
       "start more instances, lower observers_required in the policy, or fail over manually",
       snapshot -> {

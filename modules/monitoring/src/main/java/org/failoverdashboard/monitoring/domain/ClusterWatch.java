@@ -52,6 +52,7 @@ public final class ClusterWatch {
   private final Consumer<ClusterObservations> signOfLife;
   private final Time time;
   private final PrimaryPositions positions = new PrimaryPositions();
+  private final PrimaryVerifier verifier = new PrimaryVerifier();
   private final ReentrantLock changing = new ReentrantLock();
 
   /** Written under the lock only. */
@@ -92,7 +93,8 @@ public final class ClusterWatch {
         return;
       }
       observed(new Observation(node, observer, time.now(), atNanos, result));
-      if (result instanceof ProbeResult.Answered answer) {
+      if (result instanceof ProbeResult.Answered answer
+          && known.seen().node(node).flatMap(NodeObservations::current).isPresent()) {
         answered.accept(answer.state());
       }
     };
@@ -105,15 +107,29 @@ public final class ClusterWatch {
 
   public void observed(Observation observation) {
     change(seen -> {
-      ClusterObservations after = seen.after(observation);
-      if (observation.node().equals(after.cluster().primary())) {
-        observation
-            .answer()
-            .filter(state -> !state.inRecovery())
-            .ifPresent(state -> positions.record(state.position(), observation.atNanos()));
+      if (!observation.node().equals(seen.cluster().primary())) {
+        return seen.after(observation);
       }
+      ClusterObservations after = verifier.after(seen, observation);
+      after
+          .primary()
+          .flatMap(NodeObservations::current)
+          .filter(state -> !state.inRecovery())
+          .ifPresent(state -> positions.record(state.position(), observation.atNanos()));
       return after;
     });
+  }
+
+  /** Records an attempt to open a new connection; null means success. */
+  void connectChecked(NodeId node, ProbeResult.@Nullable Failed failure) {
+    if (!closed
+        && known
+            .seen()
+            .node(node)
+            .filter(it -> !Objects.equals(it.writes().connectFailure(), failure))
+            .isPresent()) {
+      change(seen -> seen.connectChecked(node, failure));
+    }
   }
 
   /** Records the result of a test write. */
@@ -153,6 +169,7 @@ public final class ClusterWatch {
     change(seen -> {
       if (!Objects.equals(cluster.primary(), seen.cluster().primary())) {
         positions.clear();
+        verifier.reset();
       }
       return seen.with(cluster);
     });

@@ -190,6 +190,10 @@ public final class Diagnoser {
     if (failure == null || primary.unusableSinceNanos() == null) {
       return of(Kind.UNKNOWN, primary, primary.node().name() + " has not been probed yet");
     }
+    if (failure.kind() == FailureKind.DATA_MISSING) {
+      // No witness is needed: another postmaster has taken the primary's address.
+      return of(Kind.PRIMARY_DEAD, primary, primary.node().name() + " " + failure.detail());
+    }
     String what = primary.node().name() + " " + failure.kind().words();
     return switch (failure.kind().meaning()) {
       case ALIVE -> of(Kind.PRIMARY_REJECTING, primary, what);

@@ -5,6 +5,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -59,11 +60,16 @@ public final class NodeMonitor {
   private final Policy policy;
   private final Sink sink;
   private final Time time;
-  private Duration retry = FIRST_RETRY;
+  private final ExitEvidence evidence;
+  private final Backoff backoff;
+  private volatile boolean reconnect;
+  private int failures;
   private int retriesAtStart;
   private Duration lastRoundTrip = Duration.ZERO;
 
-  public NodeMonitor(Server server, Policy policy, Sink sink, Time time) {
+  public NodeMonitor(Server server, Policy policy, ExitEvidence evidence, Sink sink, Time time) {
+    this.evidence = evidence;
+    this.backoff = new Backoff(FIRST_RETRY, policy.probeInterval());
     this.server = server;
     this.policy = policy;
     this.sink = sink;
@@ -77,12 +83,18 @@ public final class NodeMonitor {
     }
   }
 
+  /** Closes the session before the next probe and opens a new one. May be called by any thread. */
+  public void reconnect() {
+    reconnect = true;
+  }
+
   private void watchOneConnection() throws InterruptedException {
+    reconnect = false;
     long sent = time.nanoTime();
     boolean answered = false;
     try (Session session = open()) {
       lastRoundTrip = Duration.ofNanos(time.nanoTime() - sent).dividedBy(ROUND_TRIPS_TO_SIGN_IN);
-      while (true) {
+      while (!reconnect) {
         sent = time.nanoTime();
         look(session, sent);
         answered = true;
@@ -91,12 +103,17 @@ public final class NodeMonitor {
     } catch (NodeException failure) {
       if (answered) {
         boolean silent = failure.kind() == FailureKind.TIMED_OUT;
-        sink.observed(ended(failure), silent ? sent : time.nanoTime());
+        evidence.sessionEnded(failure.exit(), time.nanoTime());
+        report(ended(failure), failure, silent ? sent : time.nanoTime());
       } else {
-        sink.observed(new ProbeResult.Failed(failure.kind(), failure.detail()), sent);
+        report(failure.kind(), failure, sent);
         pause(failure.kind());
       }
     }
+  }
+
+  private void report(FailureKind kind, NodeException failure, long atNanos) {
+    sink.observed(evidence.classify(kind, failure.detail(), atNanos), atNanos);
   }
 
   /**
@@ -117,7 +134,8 @@ public final class NodeMonitor {
   private void look(Session session, long sent) throws NodeException, InterruptedException {
     ServerState state = session.look(patience());
     lastRoundTrip = state.roundTrip();
-    retry = FIRST_RETRY;
+    evidence.served(sent);
+    failures = 0;
     retriesAtStart = 0;
     sink.observed(new ProbeResult.Answered(state), sent);
   }
@@ -132,35 +150,20 @@ public final class NodeMonitor {
   /**
    * Classifies the failure of an established connection. Most causes need a reconnect to identify.
    */
-  private static ProbeResult.Failed ended(NodeException failure) {
-    FailureKind kind =
-        switch (failure.kind()) {
-          case TIMED_OUT, ERROR, TOO_MANY_CONNECTIONS -> failure.kind();
-          case CONNECTION_LOST,
-              REFUSED,
-              RESET,
-              UNROUTABLE,
-              STARTING_UP,
-              STARTING_OR_STOPPING,
-              SHUTTING_DOWN,
-              AUTHENTICATION,
-              NO_PASSWORD,
-              UNRESOLVED,
-              NOT_POSTGRESQL,
-              UNTRUSTED ->
-              FailureKind.CONNECTION_LOST;
-        };
-    return new ProbeResult.Failed(kind, failure.detail());
+  private static FailureKind ended(NodeException failure) {
+    return switch (failure.kind()) {
+      case TIMED_OUT, ERROR, TOO_MANY_CONNECTIONS -> failure.kind();
+      default -> FailureKind.CONNECTION_LOST;
+    };
   }
 
   private void pause(FailureKind failure) throws InterruptedException {
+    Duration retry = backoff.delay(++failures);
     boolean soon =
         failure == FailureKind.STARTING_UP
             && retry.compareTo(RETRY_AT_START) > 0
             && retriesAtStart < RETRIES_AT_START;
     retriesAtStart += soon ? 1 : 0;
     time.sleep(soon ? RETRY_AT_START : retry);
-    Duration doubled = retry.multipliedBy(2);
-    retry = doubled.compareTo(policy.probeInterval()) < 0 ? doubled : policy.probeInterval();
   }
 }

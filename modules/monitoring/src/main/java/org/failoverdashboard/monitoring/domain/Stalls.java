@@ -27,7 +27,8 @@ public final class Stalls {
   private static final Duration LATELY = Duration.ofSeconds(30);
 
   /**
-   * @param kind {@link Kind#COMMITS_STALLED} or {@link Kind#WRITES_STALLED}
+   * @param kind {@link Kind#PRIMARY_REJECTING}, {@link Kind#COMMITS_STALLED} or {@link
+   *     Kind#WRITES_STALLED}
    */
   public record Stall(Kind kind, String evidence) {}
 
@@ -44,10 +45,23 @@ public final class Stalls {
     if (since != null && nowNanos - since >= policy.writeStallLimit().toNanos()) {
       return Optional.of(lacksStandbys(cluster, primary));
     }
-    WriteCheck check = primary.writes().check();
-    return check == null || tooOld(check, policy, nowNanos)
-        ? Optional.empty()
-        : of(cluster, primary, check, policy.writeStallLimit());
+    return Optional.ofNullable(primary.writes().check())
+        .filter(check -> !tooOld(check, policy, nowNanos))
+        .flatMap(check -> of(cluster, primary, check, policy.writeStallLimit()))
+        .or(() -> noNewConnections(primary));
+  }
+
+  /** A failover would not fix a connection limit or a login, so those are not a write stall. */
+  private static Optional<Stall> noNewConnections(NodeObservations primary) {
+    return Optional.ofNullable(primary.writes().connectFailure())
+        .map(failure ->
+            new Stall(
+                switch (failure.kind()) {
+                  case TIMED_OUT, ERROR, REFUSED, RESET -> Kind.WRITES_STALLED;
+                  default -> Kind.PRIMARY_REJECTING;
+                },
+                "%s serves established sessions, but new connections fail: %s"
+                    .formatted(primary.node().name(), failure.detail())));
   }
 
   /** See {@link org.failoverdashboard.monitoring.api.observations.Diagnosis#commitTime}. */

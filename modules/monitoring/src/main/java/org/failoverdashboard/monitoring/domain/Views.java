@@ -222,7 +222,10 @@ public final class Views {
                   ? failed.detail() + "; it is a former primary and may still be accepting writes"
                   : failed.detail());
       case UNKNOWN -> new Judged(NodeState.STALE, failed.detail());
-      case DEAD_AT_ONCE -> down(cluster, seen, failed);
+      case DEAD_AT_ONCE ->
+          kind == FailureKind.DATA_MISSING
+              ? new Judged(NodeState.REJECTING, failed.detail())
+              : down(cluster, seen, failed);
       case DEAD_AFTER_SILENCE -> {
         long silentNanos = nowNanos - seen.unusableSince().orElse(nowNanos);
         boolean beyond = silentNanos >= cluster.cluster().policy().silenceLimit().toNanos();

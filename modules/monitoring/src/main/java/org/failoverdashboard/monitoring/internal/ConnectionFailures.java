@@ -15,6 +15,8 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.monitoring.domain.NodeException;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /** Classifies JDBC driver exceptions by {@link FailureKind}. */
 final class ConnectionFailures {
@@ -22,7 +24,26 @@ final class ConnectionFailures {
 
   static NodeException of(SQLException failure) {
     FailureKind kind = kind(failure);
-    return new NodeException(kind, words(kind, failure));
+    return new NodeException(kind, words(kind, failure), exit(failure));
+  }
+
+  /**
+   * A fast shutdown and a killed postmaster both send SQLSTATE 57P01. The reporting routine tells
+   * them apart in every language (PostgreSQL's postgres.c and be-secure.c).
+   */
+  private static NodeException.Exit exit(SQLException failure) {
+    for (Throwable each : failure) {
+      if (each instanceof PSQLException error && "57P01".equals(error.getSQLState())) {
+        ServerErrorMessage message = error.getServerErrorMessage();
+        return message != null && "ProcessInterrupts".equals(message.getRoutine())
+            ? NodeException.Exit.SHUTDOWN
+            : NodeException.Exit.CRASH;
+      }
+      if (each instanceof EOFException) {
+        return NodeException.Exit.CRASH;
+      }
+    }
+    return NodeException.Exit.NOT_SEEN;
   }
 
   private static FailureKind kind(SQLException failure) {
@@ -121,7 +142,7 @@ final class ConnectionFailures {
   /** Replaces the driver's vague network messages, and keeps the server's own messages. */
   private static String words(FailureKind kind, SQLException failure) {
     return switch (kind) {
-      case TIMED_OUT, REFUSED, RESET, UNROUTABLE, UNRESOLVED -> kind.words();
+      case TIMED_OUT, REFUSED, BLOCKED, DATA_MISSING, RESET, UNROUTABLE, UNRESOLVED -> kind.words();
       case UNTRUSTED -> kind.words() + ": " + message(failure);
       case CONNECTION_LOST,
           STARTING_UP,

@@ -116,6 +116,18 @@ final class ControlConnections implements NodeConnections {
     }
   }
 
+  /** Closes a node's connection unless it is in use. Never blocks. */
+  void closeIfIdle(NodeId node) {
+    Slot slot = slots.get(node);
+    if (slot != null && slot.lock.tryLock()) {
+      try {
+        discard(slot, null);
+      } finally {
+        slot.lock.unlock();
+      }
+    }
+  }
+
   private static void enter(Slot slot, Node node, Duration timeout) throws SQLException {
     try {
       if (slot.lock.tryLock(timeout.toMillis(), TimeUnit.MILLISECONDS)) {

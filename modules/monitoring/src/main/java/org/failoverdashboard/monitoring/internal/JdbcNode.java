@@ -43,6 +43,20 @@ final class JdbcNode implements NodeMonitor.Server {
     }
   }
 
+  /** Opens a session with a timeout long enough for a busy server. */
+  NodeMonitor.Session openInBackground() throws NodeException, InterruptedException {
+    boolean entered = sluice.enter();
+    try {
+      return new Session(connector.openCalmly(node));
+    } catch (SQLException failure) {
+      throw failed(failure);
+    } finally {
+      if (entered) {
+        sluice.leave();
+      }
+    }
+  }
+
   /** Converts a driver exception, which may have been caused by an interrupt during a read. */
   static NodeException failed(SQLException failure) throws InterruptedException {
     throwIfInterrupted();

@@ -60,7 +60,7 @@ final class JdbcWriter implements WriteProbe.Connection {
   private final NodeConnections control;
   private final BiConsumer<String, Runnable> threads;
   private final Time time;
-  private @Nullable Connection connection;
+  private volatile @Nullable Connection connection;
   private @Nullable Node connectedTo;
 
   /**

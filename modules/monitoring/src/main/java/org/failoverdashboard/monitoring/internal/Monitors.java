@@ -30,7 +30,9 @@ import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.domain.ClusterWatch;
 import org.failoverdashboard.monitoring.domain.ClusterWatch.Announcer;
+import org.failoverdashboard.monitoring.domain.ConnectionProbe;
 import org.failoverdashboard.monitoring.domain.Diagnoser;
+import org.failoverdashboard.monitoring.domain.ExitEvidence;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
 import org.failoverdashboard.monitoring.domain.TimelineReader;
@@ -48,9 +50,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a monitor for each node in the inventory and provides their latest results. */
 final class Monitors implements LiveState, ClusterWatches {
-  private record NodeThread(Node node, Policy policy, Thread thread) {}
+  private record NodeThread(
+      Node node, Policy policy, ExitEvidence evidence, List<Thread> threads) {}
 
-  private record WriteThread(Policy policy, Thread thread) {}
+  private record WriteThread(Policy policy, JdbcWriter writer, Thread thread) {}
 
   private final Inventory inventory;
   private final NodeConnector connector;
@@ -205,15 +208,27 @@ final class Monitors implements LiveState, ClusterWatches {
     }
     stop(node.id());
     JdbcNode server = new JdbcNode(node, connector, sluice, probe);
-    NodeMonitor monitor = new NodeMonitor(server, cluster.policy(), sink(watch, node), time);
-    Thread thread =
-        startThread(
-            "watch-" + cluster.name() + "-" + node.name(),
-            untilInterrupted(() -> {
+    // A policy change during an outage must not discard the proof that the server is down.
+    ExitEvidence evidence =
+        current != null && current.node().address().equals(node.address())
+            ? current.evidence()
+            : new ExitEvidence();
+    NodeMonitor monitor =
+        new NodeMonitor(server, cluster.policy(), evidence, sink(watch, node), time);
+    ConnectionProbe connections =
+        new ConnectionProbe(
+            node.id(), server::openInBackground, watch, evidence, monitor::reconnect, time);
+    String name = cluster.name() + "-" + node.name();
+    Thread probing =
+        startLoop(
+            "watch-" + name,
+            () -> {
               server.awaitTurn();
               monitor.run();
-            }));
-    running.put(node.id(), new NodeThread(node, cluster.policy(), thread));
+            });
+    Thread connecting = startLoop("connect-" + name, connections::run);
+    running.put(
+        node.id(), new NodeThread(node, cluster.policy(), evidence, List.of(probing, connecting)));
   }
 
   private void tryWrites(ClusterWatch watch, Cluster cluster) {
@@ -226,15 +241,16 @@ final class Monitors implements LiveState, ClusterWatches {
     if (policy.writeProbeInterval().isZero()) {
       return;
     }
+    JdbcWriter writer = new JdbcWriter(policy, connector, sluice, control, this::startThread, time);
     WriteProbe writes =
         new WriteProbe(
             watch::observations,
             policy,
-            new JdbcWriter(policy, connector, sluice, control, this::startThread, time),
+            writer,
             (node, check) -> watch.checked(node.id(), check),
             time);
-    Thread thread = startThread("write-" + cluster.name(), untilInterrupted(writes::run));
-    writing.put(cluster.id(), new WriteThread(policy, thread));
+    Thread thread = startLoop("write-" + cluster.name(), writes::run);
+    writing.put(cluster.id(), new WriteThread(policy, writer, thread));
   }
 
   private void stopWrites(ClusterId cluster) {
@@ -247,12 +263,27 @@ final class Monitors implements LiveState, ClusterWatches {
   private void stop(NodeId node) {
     NodeThread monitor = running.remove(node);
     if (monitor != null) {
-      monitor.thread().interrupt();
+      monitor.threads().forEach(Thread::interrupt);
     }
   }
 
   private NodeMonitor.Sink sink(ClusterWatch watch, Node node) {
-    return watch.sink(node.id(), observer, state -> answered(watch, node, state));
+    NodeMonitor.Sink sink = watch.sink(node.id(), observer, state -> answered(watch, node, state));
+    return (result, atNanos) -> {
+      sink.observed(result, atNanos);
+      if (result instanceof ProbeResult.Failed failed && failed.kind().mayBeShutdown()) {
+        closeSessions(watch.observations().cluster(), node);
+      }
+    };
+  }
+
+  /** A smart shutdown waits for every session, including ours. */
+  private void closeSessions(Cluster cluster, Node node) {
+    control.closeIfIdle(node.id());
+    WriteThread writes = writing.get(cluster.id());
+    if (writes != null && node.id().equals(cluster.primary())) {
+      writes.writer().drop();
+    }
   }
 
   private void answered(ClusterWatch watch, Node node, ServerState state) {
@@ -339,19 +370,8 @@ final class Monitors implements LiveState, ClusterWatches {
     }
   }
 
-  @FunctionalInterface
-  private interface Loop {
-    void run() throws InterruptedException;
-  }
-
-  private static Runnable untilInterrupted(Loop loop) {
-    return () -> {
-      try {
-        loop.run();
-      } catch (InterruptedException stopped) {
-        Thread.currentThread().interrupt();
-      }
-    };
+  private Thread startLoop(String name, RestartingLoop.Loop loop) {
+    return startThread(name, new RestartingLoop(loop, time));
   }
 
   private Thread startThread(String name, Runnable work) {

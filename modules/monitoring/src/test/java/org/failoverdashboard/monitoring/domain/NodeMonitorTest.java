@@ -94,9 +94,11 @@ class NodeMonitorTest {
 
   /** Runs the monitor until the scripted failures are used up. */
   private void watch() {
+    ExitEvidence evidence = new ExitEvidence();
+    evidence.sessionEnded(NodeException.Exit.CRASH, time.nanoTime());
     NodeMonitor monitor =
         new NodeMonitor(
-            this::open, Policy.FASTEST, (result, at) -> seen.add(told(result, at)), time);
+            this::open, Policy.FASTEST, evidence, (result, at) -> seen.add(told(result, at)), time);
     assertThatThrownBy(monitor::run).isInstanceOf(InterruptedException.class);
   }
 

@@ -7,6 +7,7 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.RecordsServer.Phase;
 import org.failoverdashboard.simulation.world.ClusterSpec;
+import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.Machine;
 import org.failoverdashboard.simulation.world.World;
 
@@ -17,6 +18,31 @@ enum Fault {
     return () -> world.server(about.node()).start(about.recovery());
   }),
 
+  RESTART((world, about) -> {
+    world.fault(about.node(), "shut down:", () -> world.server(about.node()).shutDown());
+    return () -> world.server(about.node()).start(about.recovery());
+  }),
+  FIREWALL_REJECT((world, about) -> world.reject(about.node())),
+  SHORT_OUTAGE((world, about) -> {
+    List<String> others = world.othersThan(about.node());
+    world.fault(about.node(), "briefly isolated:", () -> world.isolate(about.node(), others));
+    world
+        .scheduler()
+        .after(
+            about.recovery().dividedBy(2),
+            () -> others.forEach(other -> world.heal(about.node(), other)));
+    return () -> {};
+  }),
+  /** Only in a healthy cluster: the loss of a volume that has the only copy cannot be survived. */
+  OLD_DATA((world, about) -> {
+    if (FinalState.of(world) == FinalState.HEALTHY
+        && !world.server(about.node()).standby()
+        && about.spec().synchronous().count() > 0
+        && about.spec().names().size() > 2) {
+      world.restartWithOldData(about.node(), about.recovery());
+    }
+    return () -> {};
+  }),
   POWER_OFF((world, about) -> {
     world.fault(about.node(), "without power:", () -> world.server(about.node()).powerOff());
     return () -> world.server(about.node()).start(about.recovery());

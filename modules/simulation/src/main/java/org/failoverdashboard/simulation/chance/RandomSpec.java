@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Policy;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.simulation.observer.Policies;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
@@ -46,7 +47,8 @@ final class RandomSpec {
     boolean mayLose = synchronous.count() == 0 && random.nextBoolean();
     int required = random.nextInt(1, observers + 1);
     Policy policy = Policies.of(required, mayLose ? 1 << 20 : 0, Duration.ofSeconds(10));
-    ClusterSpec spec = ClusterSpec.of(name, nodes, synchronous, policy);
+    TimingProfile profile = random.nextInt(3) == 0 ? TimingProfile.BALANCED : TimingProfile.FASTEST;
+    ClusterSpec spec = ClusterSpec.of(name, nodes, synchronous, profile.applyTo(policy));
     return random.nextInt(6) == 0
         ? spec.with(name + "-" + nodes, random.nextBoolean(), Promotion.NEVER)
         : spec;

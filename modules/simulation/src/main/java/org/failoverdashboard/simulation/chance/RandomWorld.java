@@ -134,7 +134,15 @@ public final class RandomWorld {
 
   /** What usually costs a cluster its primary. */
   private Fault grave() {
-    List<Fault> graves = List.of(Fault.KILL, Fault.POWER_OFF, Fault.HANG, Fault.ISOLATE);
+    List<Fault> graves =
+        List.of(
+            Fault.KILL,
+            Fault.POWER_OFF,
+            Fault.HANG,
+            Fault.ISOLATE,
+            Fault.RESTART,
+            Fault.FIREWALL_REJECT,
+            Fault.OLD_DATA);
     return graves.get(random.nextInt(graves.size()));
   }
 

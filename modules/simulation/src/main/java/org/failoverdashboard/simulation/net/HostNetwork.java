@@ -24,6 +24,7 @@ public final class HostNetwork {
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Long> healedAt = new HashMap<>();
   private final Map<Link, List<Held>> held = new HashMap<>();
+  private final Set<String> rejecting = new HashSet<>();
   private Duration usual = Duration.ofMillis(1);
   private Duration jitter = Duration.ZERO;
   private double loss;
@@ -68,7 +69,21 @@ public final class HostNetwork {
     }
   }
 
+  /** Makes the firewall of an isolated host answer with resets instead of dropping packets. */
+  public void reject(String host, boolean on) {
+    if (on) {
+      rejecting.add(host);
+    } else {
+      rejecting.remove(host);
+    }
+  }
+
+  public boolean rejects(String host) {
+    return rejecting.contains(host);
+  }
+
   public void healAll() {
+    rejecting.clear();
     List.copyOf(cuts).forEach(link -> heal(link.from(), link.to()));
     loss = 0;
     jitter = Duration.ZERO;

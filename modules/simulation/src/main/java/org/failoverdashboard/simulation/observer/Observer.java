@@ -24,6 +24,8 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.rejoin.Rejoiner;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
+import org.failoverdashboard.monitoring.domain.ConnectionProbe;
+import org.failoverdashboard.monitoring.domain.ExitEvidence;
 import org.failoverdashboard.monitoring.domain.NodeMonitor;
 import org.failoverdashboard.monitoring.domain.ReceiverTimeouts;
 import org.failoverdashboard.monitoring.domain.WriteProbe;
@@ -195,13 +197,24 @@ public final class Observer {
               throw unexpected;
             }));
     for (Node node : cluster.nodes()) {
+      ExitEvidence evidence = new ExitEvidence();
       NodeMonitor monitor =
           new NodeMonitor(
               () -> connections.open(node),
               cluster.policy(),
+              evidence,
               (result, at) -> watches.record(cluster.id(), node, result, at),
               process.time());
       process.start("watch-" + node.name(), monitor::run);
+      ConnectionProbe probe =
+          new ConnectionProbe(
+              node.id(),
+              () -> connections.open(node),
+              watches.watch(cluster.id()).orElseThrow(),
+              evidence,
+              monitor::reconnect,
+              process.time());
+      process.start("connect-" + node.name(), probe::run);
     }
   }
 

@@ -106,7 +106,7 @@ final class Watches implements ClusterWatches, Announcer {
     watches.values().forEach(ClusterWatch::reconsider);
   }
 
-  private Optional<ClusterWatch> watch(ClusterId cluster) {
+  Optional<ClusterWatch> watch(ClusterId cluster) {
     return Optional.ofNullable(watches.get(cluster));
   }
 

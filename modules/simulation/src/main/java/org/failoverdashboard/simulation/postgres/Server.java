@@ -227,11 +227,26 @@ public final class Server {
 
   /** All of its processes end; the host's kernel says so to everybody connected. */
   public void kill() {
+    exit(NodeException.Exit.CRASH);
+  }
+
+  /** A fast shutdown. */
+  public void shutDown() {
+    exit(NodeException.Exit.SHUTDOWN);
+  }
+
+  /** Kills the server and replaces its volume with a snapshot taken before the first row. */
+  public void loseVolume() {
+    kill();
+    wal.truncate(wal.size());
+  }
+
+  private void exit(NodeException.Exit how) {
     if (life == Life.STOPPED || life == Life.DARK) {
       return;
     }
     stop(Life.STOPPED);
-    List.copyOf(sessions).forEach(ServerSession::reset);
+    List.copyOf(sessions).forEach(session -> session.exited(how));
     senders.hostSaysBye();
     receiver.hostSaysBye();
     sessions.clear();

@@ -36,6 +36,7 @@ public final class ServerSession implements NodeMonitor.Session {
   private final int life;
   private final Promise<NodeException> closed;
   private @Nullable Runnable abandon;
+  private NodeException.Exit exit = NodeException.Exit.NOT_SEEN;
 
   private ServerSession(Process process, HostNetwork network, Server server, int life) {
     this.process = process;
@@ -50,6 +51,9 @@ public final class ServerSession implements NodeMonitor.Session {
       Process process, HostNetwork network, Server server, Duration patience)
       throws NodeException, InterruptedException {
     process.call();
+    if (network.rejects(server.name())) {
+      throw new NodeException(FailureKind.REFUSED, "rejected by a firewall");
+    }
     Promise<Reply<Integer>> signedIn = new Promise<>(process);
     String here = process.name();
     network.send(
@@ -135,6 +139,9 @@ public final class ServerSession implements NodeMonitor.Session {
   private <T> Promise<Reply<T>> send(SlowStatement<T> statement)
       throws NodeException, InterruptedException {
     process.call();
+    if (network.rejects(server.name())) {
+      close();
+    }
     failIfClosed();
     Promise<Reply<T>> answered = new Promise<>(process);
     abandon = () -> answered.complete(new Reply.Error<>(lost()));
@@ -174,6 +181,17 @@ public final class ServerSession implements NodeMonitor.Session {
     network.send(server.name(), process.name(), this::ended);
   }
 
+  /** The backend exits, and the client learns how. */
+  void exited(NodeException.Exit how) {
+    network.send(
+        server.name(),
+        process.name(),
+        () -> {
+          exit = how;
+          ended();
+        });
+  }
+
   private void ended() {
     closed.complete(lost());
     if (abandon != null) {
@@ -198,6 +216,6 @@ public final class ServerSession implements NodeMonitor.Session {
   }
 
   private NodeException lost() {
-    return new NodeException(FailureKind.RESET, server.name() + " closed the connection");
+    return new NodeException(FailureKind.RESET, server.name() + " closed the connection", exit);
   }
 }

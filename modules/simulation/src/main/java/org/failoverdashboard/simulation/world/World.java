@@ -245,6 +245,27 @@ public final class World
     return statements.running(tables, booksOf(node).spec().cluster().id());
   }
 
+  /**
+   * Restarts a primary from an old snapshot. What it acknowledges from now on is another history.
+   */
+  public void restartWithOldData(String node, Duration recovery) {
+    booksOf(node).restored(server(node));
+    fault(node, "restarted with old data:", server(node)::loseVolume);
+    server(node).start(recovery);
+  }
+
+  /**
+   * Isolates a node with a firewall that rejects packets. Returns the action that removes the rule.
+   */
+  public Runnable reject(String node) {
+    fault(node, "rejected by a firewall:", () -> isolate(node, othersThan(node)));
+    network.reject(node, true);
+    return () -> {
+      network.reject(node, false);
+      othersThan(node).forEach(other -> heal(node, other));
+    };
+  }
+
   /** Somebody promotes a standby without asking the program, and makes it a standby again. */
   public void forkByHand(String node) {
     promoteByHand(node);

@@ -244,6 +244,17 @@ public record ClusterObservations(
     return each(seen -> seen.node().id().equals(id) ? seen.told(history) : seen);
   }
 
+  /** Returns the observations after an attempt to open a new connection; null means success. */
+  public ClusterObservations connectChecked(NodeId id, ProbeResult.@Nullable Failed failure) {
+    return each(seen ->
+        seen.node().id().equals(id) ? seen.with(seen.writes().connectChecked(failure)) : seen);
+  }
+
+  /** Returns the observations without anything that a node has reported so far. */
+  public ClusterObservations forgetting(NodeId id) {
+    return each(seen -> seen.node().id().equals(id) ? NodeObservations.none(seen.node()) : seen);
+  }
+
   private ClusterObservations each(UnaryOperator<NodeObservations> change) {
     return new ClusterObservations(
         cluster, nodes.stream().map(change).toList(), successor, replaced, ledElsewhere);

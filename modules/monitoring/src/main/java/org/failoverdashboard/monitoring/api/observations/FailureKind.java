@@ -35,7 +35,17 @@ public enum FailureKind {
   /** Certificate verification failed, so the server's identity is unknown. */
   UNTRUSTED(Meaning.UNKNOWN, "has no trusted TLS certificate"),
   /** Any other server error. The server is running. */
-  ERROR(Meaning.ALIVE, "responds with an error");
+  ERROR(Meaning.ALIVE, "responds with an error"),
+  /**
+   * Connections are refused or reset, but no session saw the server exit. A firewall may be the
+   * cause.
+   */
+  BLOCKED(Meaning.DEAD_AFTER_SILENCE, "refuses connections but was not seen to stop"),
+  /**
+   * The primary was started with an empty or older data directory. The server that had the data is
+   * gone.
+   */
+  DATA_MISSING(Meaning.DEAD_AT_ONCE, "was started without data that the cluster holds");
 
   /** What a failure implies about whether the server is running. */
   public enum Meaning {
@@ -60,5 +70,10 @@ public enum FailureKind {
 
   public Meaning meaning() {
     return meaning;
+  }
+
+  /** Returns whether the server may be shutting down, and so may wait for its sessions to end. */
+  public boolean mayBeShutdown() {
+    return this == SHUTTING_DOWN || this == STARTING_OR_STOPPING;
   }
 }

@@ -371,6 +371,10 @@ public record NodeObservations(
 
   /** Returns a copy with the result of a test write. */
   NodeObservations checked(@Nullable WriteCheck check) {
+    return with(writes.checked(check));
+  }
+
+  NodeObservations with(Writes changed) {
     return new NodeObservations(
         node,
         latest,
@@ -378,7 +382,7 @@ public record NodeObservations(
         unusableSinceNanos,
         lastHeard,
         lastStreamingNanos,
-        writes.checked(check),
+        changed,
         history,
         rejectedNanos,
         rise,

@@ -54,4 +54,14 @@ public record ClusterView(
     return new ClusterView(
         id, name, term, primary, diagnosis, paused, tags, others, since, successor, claimant);
   }
+
+  /**
+   * Returns whether the primary runs but was rejected for missing data. No other running primary is
+   * diagnosed as dead.
+   */
+  public boolean primaryLacksData() {
+    return diagnosis.kind() == Diagnosis.Kind.PRIMARY_DEAD
+        && nodes.stream()
+            .anyMatch(node -> node.id().equals(primary) && node.state() == NodeState.REJECTING);
+  }
 }

@@ -1,0 +1,45 @@
+package org.failoverdashboard.core.domain;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.regions.api.policy.Policy;
+
+/** Computes how much longer the timing profile waits for a dead primary to return. */
+final class FailoverDelays {
+  private FailoverDelays() {}
+
+  /** The grace period starts when the shutdown ends, because its checkpoint can take minutes. */
+  static Duration afterShutdown(Snapshot snapshot) {
+    return failedPrimary(snapshot)
+        .flatMap(NodeObservations::failure)
+        .map(ProbeResult.Failed::shutdownNanos)
+        .map(since -> policy(snapshot).shutdownGrace().minusNanos(snapshot.nowNanos() - since))
+        .orElse(Duration.ZERO);
+  }
+
+  /** A primary that restarts loses nothing, so it is preferred to a failover that may lose data. */
+  static Duration beforeDataLoss(Snapshot snapshot) {
+    return failedPrimary(snapshot)
+        .map(NodeObservations::unusableSinceNanos)
+        .map(since -> policy(snapshot).dataLossDelay().minusNanos(snapshot.nowNanos() - since))
+        .filter(remaining -> remaining.isPositive() && Facts.acceptsPossibleLoss(snapshot))
+        .orElse(Duration.ZERO);
+  }
+
+  private static Optional<NodeObservations> failedPrimary(Snapshot snapshot) {
+    return snapshot
+        .observations()
+        .primary()
+        .filter(primary ->
+            snapshot.diagnosis().kind() == Diagnosis.Kind.PRIMARY_DEAD
+                && primary.failure().isPresent());
+  }
+
+  private static Policy policy(Snapshot snapshot) {
+    return snapshot.observations().cluster().policy();
+  }
+}

@@ -1,0 +1,174 @@
+package org.failoverdashboard.monitoring.domain;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies that a restarted primary still has the data that its standbys hold: the same system
+ * identifier, no earlier timeline and no earlier WAL position.
+ *
+ * <p>The response of a primary that fails is recorded as {@link FailureKind#DATA_MISSING}. Clients
+ * are then not routed to it, and a failover is judged by its last state before the restart.
+ * Standbys in maintenance are ignored, which is how an operator accepts an intentional restore.
+ *
+ * <p>Not thread-safe; {@link ClusterWatch} calls it under its lock.
+ */
+final class PrimaryVerifier {
+  /** A standby and the WAL position that the primary must have reached to feed it. */
+  private record Required(NodeId standby, Lsn position, String reason) {}
+
+  /** Remembered, because new writes soon move an outdated primary past the missing position. */
+  private List<Required> unmet = List.of();
+
+  private @Nullable Instant rejectedStart;
+  private boolean passedPosition;
+
+  /** Forgets the findings, because another node is now the primary. */
+  void reset() {
+    unmet = List.of();
+    rejectedStart = null;
+    passedPosition = false;
+  }
+
+  /** Returns the observations after a probe of the published primary. */
+  ClusterObservations after(ClusterObservations seen, Observation probe) {
+    ServerState state = probe.answer().filter(it -> !it.inRecovery()).orElse(null);
+    if (state == null || seen.ledElsewhere() || seen.successor() != null) {
+      return seen.after(probe);
+    }
+    ServerState before = seen.primary().flatMap(NodeObservations::lastKnown).orElse(null);
+    boolean restarted = before != null && !before.startedAt().equals(state.startedAt());
+    String reason =
+        rememberedReason(seen, state)
+            .or(() ->
+                restarted
+                    ? verifyRestart(seen, Objects.requireNonNull(before), state)
+                    : verifyFirstContact(seen, state))
+            .orElse(null);
+    if (reason == null) {
+      reset();
+      return seen.after(probe);
+    }
+    var failed =
+        new ProbeResult.Failed(
+            FailureKind.DATA_MISSING, FailureKind.DATA_MISSING.words() + ": " + reason);
+    return (restarted || before == null ? seen : seen.forgetting(probe.node()))
+        .after(
+            new Observation(probe.node(), probe.observer(), probe.at(), probe.atNanos(), failed));
+  }
+
+  /**
+   * Another restart may bring the right volume back, but only a position never passed can show
+   * that.
+   */
+  private Optional<String> rememberedReason(ClusterObservations seen, ServerState state) {
+    if (!passedPosition && !state.startedAt().equals(rejectedStart)) {
+      return Optional.empty();
+    }
+    passedPosition |= unmet.stream().anyMatch(it -> state.position().compareTo(it.position()) >= 0);
+    return unmet.stream()
+        .filter(
+            it -> seen.node(it.standby()).filter(node -> !node.node().maintenance()).isPresent())
+        .map(Required::reason)
+        .findFirst();
+  }
+
+  private Optional<String> verifyRestart(
+      ClusterObservations seen, ServerState before, ServerState state) {
+    List<NodeObservations> copies =
+        standbys(seen)
+            .filter(node -> last(node).systemIdentifier().equals(before.systemIdentifier()))
+            .filter(node -> last(node).timeline() <= before.timeline())
+            .toList();
+    return copies.stream()
+        .flatMap(node -> otherHistory(node, state).stream())
+        .findFirst()
+        .or(() ->
+            verifyPosition(
+                copies.stream().filter(node -> last(node).timeline() == before.timeline()).toList(),
+                before.replayed(),
+                state));
+  }
+
+  /**
+   * An instance that never saw the cluster replicate cannot tell a wrong primary from one wrong
+   * standby. It rejects the primary only if no standby matches it.
+   */
+  private Optional<String> verifyFirstContact(ClusterObservations seen, ServerState state) {
+    if (!state.senders().isEmpty()
+        || seen.others().stream()
+            .anyMatch(node ->
+                node.lastStreamingNanos() != null
+                    || node.rise() != null
+                    || node.latest() == null)) {
+      return Optional.empty();
+    }
+    List<NodeObservations> matching =
+        standbys(seen).filter(node -> otherHistory(node, state).isEmpty()).toList();
+    return matching.isEmpty()
+        ? standbys(seen).flatMap(node -> otherHistory(node, state).stream()).findFirst()
+        : verifyPosition(
+            matching.stream().filter(node -> last(node).timeline() == state.timeline()).toList(),
+            null,
+            state);
+  }
+
+  /**
+   * @param limit the primary's position before the restart, if known. A standby may have received
+   *     later WAL from the new postmaster.
+   */
+  private Optional<String> verifyPosition(
+      List<NodeObservations> standbys, @Nullable Lsn limit, ServerState state) {
+    rejectedStart = state.startedAt();
+    unmet =
+        standbys.stream()
+            .map(node -> {
+              Lsn held = node.held().max(last(node).replayed());
+              return new Required(
+                  node.node().id(),
+                  limit != null && limit.compareTo(held) < 0 ? limit : held,
+                  "its WAL ended at %s, but %s has WAL up to %s"
+                      .formatted(state.position(), node.node().name(), held));
+            })
+            .filter(required -> state.position().compareTo(required.position()) < 0)
+            .toList();
+    return unmet.stream().map(Required::reason).findFirst();
+  }
+
+  private static Optional<String> otherHistory(NodeObservations standby, ServerState state) {
+    ServerState held = last(standby);
+    String name = standby.node().name();
+    if (!held.systemIdentifier().equals(state.systemIdentifier())) {
+      return Optional.of(
+          "its system identifier is %s, but that of %s is %s"
+              .formatted(state.systemIdentifier(), name, held.systemIdentifier()));
+    }
+    return held.timeline() > state.timeline()
+        ? Optional.of(
+            "it is on timeline %d, but %s is on timeline %d"
+                .formatted(state.timeline(), name, held.timeline()))
+        : Optional.empty();
+  }
+
+  private static Stream<NodeObservations> standbys(ClusterObservations seen) {
+    return seen.others().stream()
+        .filter(node -> !node.node().maintenance())
+        .filter(node -> node.lastKnown().filter(ServerState::inRecovery).isPresent());
+  }
+
+  private static ServerState last(NodeObservations node) {
+    return node.lastKnown().orElseThrow();
+  }
+}

@@ -1,0 +1,101 @@
+package org.failoverdashboard.monitoring.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.failoverdashboard.monitoring.Scene;
+import org.failoverdashboard.monitoring.Servers;
+import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
+import org.failoverdashboard.monitoring.api.observations.Observation;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
+import org.failoverdashboard.monitoring.api.observations.ServerState;
+import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.postgres.Lsn;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PrimaryVerifierTest {
+  private final PrimaryVerifier verifier = new PrimaryVerifier();
+  private ClusterObservations seen = Scene.healthy("a", "b").seen();
+
+  private boolean accepts(int start, String identifier, int timeline, String position) {
+    Lsn lsn = Lsn.parse(position);
+    var state =
+        new ServerState(
+            false,
+            timeline,
+            lsn,
+            lsn,
+            null,
+            List.of(),
+            false,
+            "",
+            "on",
+            false,
+            true,
+            identifier,
+            180_000,
+            Instant.EPOCH,
+            Instant.ofEpochSecond(start),
+            Duration.ZERO,
+            null,
+            null,
+            null,
+            null);
+    NodeId primary = seen.primary().orElseThrow().node().id();
+    seen =
+        verifier.after(
+            seen,
+            new Observation(
+                primary, "test", Instant.EPOCH, Scene.nanos(1), new ProbeResult.Answered(state)));
+    return seen.primary().orElseThrow().takesWrites();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "7, 1, 0/1000, true",
+    "8, 1, 0/9000, false",
+    "7, 0, 0/9000, false",
+    "7, 1, 0/F00, false",
+    "7, 2, 0/F00, false"
+  })
+  void comparesIdentifierTimelineAndPosition(
+      String identifier, int timeline, String position, boolean accepted) {
+    assertThat(accepts(1, identifier, timeline, position)).isEqualTo(accepted);
+  }
+
+  @Test
+  void newWritesAndRestartsDoNotHideMissingData() {
+    assertThat(accepts(1, "7", 1, "0/F00")).isFalse();
+    assertThat(accepts(1, "7", 1, "0/2000")).isFalse();
+    assertThat(accepts(2, "7", 1, "0/2000")).isFalse();
+  }
+
+  @Test
+  void acceptsTheRightVolumeAfterAWrongOne() {
+    assertThat(accepts(1, "7", 1, "0/F00")).isFalse();
+    assertThat(accepts(2, "7", 1, "0/1000")).isTrue();
+  }
+
+  @Test
+  void maintenanceOfTheStandbysAcceptsARestore() {
+    assertThat(accepts(1, "7", 2, "0/F00")).isFalse();
+    seen = seen.with(seen.cluster().maintaining(Set.of(seen.others().getFirst().node().id())));
+    assertThat(accepts(1, "7", 2, "0/F00")).isTrue();
+  }
+
+  @Test
+  void newInstanceRejectsAPrimaryThatNoStandbyMatches() {
+    seen =
+        Scene.of("a", "b")
+            .answers("a", Servers.primary("0/F00"))
+            .answers("b", Servers.disconnectedStandby("0/1000"))
+            .seen();
+    assertThat(accepts(0, "7", 1, "0/F00")).isFalse();
+    assertThat(seen.primary().orElseThrow().lastKnown()).isEmpty();
+  }
+}

@@ -1,0 +1,142 @@
+package org.failoverdashboard.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Set;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
+import org.failoverdashboard.simulation.postgres.SynchronousNames;
+import org.junit.jupiter.api.Test;
+
+/** Restarts, short outages, firewalls and lost volumes under the default timing profile. */
+final class BalancedProfileScenariosTest {
+  private static Stage balanced(SynchronousNames synchronous) {
+    return Stage.with(synchronous, 1, TimingProfile.BALANCED.applyTo(Stage.policy(1, 1 << 20)));
+  }
+
+  @Test
+  void restartKeepsThePrimary() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+      stage.run(25);
+      stage.server(1).start(Duration.ofSeconds(10));
+      stage.run(30);
+      assertThat(stage.term()).isEqualTo(1);
+      assertThat(stage.diagnosis()).isEqualTo("HEALTHY");
+    }
+  }
+
+  @Test
+  void shutdownFailsOverAfterTheGracePeriodEvenIfTheHostPowersOff() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+      stage.run(2);
+      stage.server(1).powerOff();
+      stage.run(27);
+      assertThat(stage.term()).isEqualTo(1);
+      stage.run(3);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void manualFailoverEndsTheGracePeriod() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(1, "shut down:", stage.server(1)::shutDown);
+      stage.run(2);
+      stage.world.failOver(stage.spec, null, Set.of());
+      stage.run(3);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void crashWithALosslessCandidateFailsOverAtOnce() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.runMillis(500);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void failoverThatMayLoseDataWaits() {
+    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.run(9);
+      assertThat(stage.term()).isEqualTo(1);
+      stage.run(2);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void shortOutageKeepsThePrimary() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(
+          1,
+          "isolated:",
+          () -> stage.world.isolate("orders-1", stage.world.othersThan("orders-1")));
+      stage.run(2);
+      stage.world.network().healAll();
+      stage.run(15);
+      assertThat(stage.term()).isEqualTo(1);
+      assertThat(stage.diagnosis()).isEqualTo("HEALTHY");
+    }
+  }
+
+  @Test
+  void firewallRejectDoesNotCreateASecondWriter() {
+    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+      stage.world.reject("orders-1");
+      stage.run(90);
+      assertThat(stage.term()).isEqualTo(1);
+      assertThat(stage.blockedBy()).contains("silent-without-quorum");
+    }
+  }
+
+  @Test
+  void firewallRejectFailsOverWhenAQuorumStopsCommits() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.world.reject("orders-1");
+      stage.run(6);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void killingAHungPrimaryProvesThatItIsDown() {
+    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+      stage.fault(1, "hangs:", stage.server(1)::hang);
+      stage.run(20);
+      assertThat(stage.term()).isEqualTo(1);
+      stage.fault(1, "killed:", stage.server(1)::kill);
+      stage.run(3);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void primaryThatReturnsWithOldDataIsReplaced() {
+    try (Stage stage = balanced(Stage.ASYNCHRONOUS)) {
+      stage.world.restartWithOldData("orders-1", Duration.ofSeconds(1));
+      stage.run(5);
+      assertThat(stage.diagnosis()).isEqualTo("PRIMARY_DEAD");
+      stage.run(10);
+      assertThat(stage.primary()).isNotEqualTo("orders-1");
+    }
+  }
+
+  @Test
+  void primaryThatAcceptsNoNewConnectionsIsNotHealthy() {
+    try (Stage stage = balanced(Stage.ANY_1)) {
+      stage.fault(1, "accepts no connections:", () -> stage.server(1).reject(FailureKind.ERROR));
+      stage.run(15);
+      assertThat(stage.diagnosis()).isEqualTo("WRITES_STALLED");
+      stage.server(1).reject(null);
+      stage.run(6);
+      assertThat(stage.diagnosis()).isEqualTo("HEALTHY");
+    }
+  }
+}
