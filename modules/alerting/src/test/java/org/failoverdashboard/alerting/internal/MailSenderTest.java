@@ -64,7 +64,7 @@ class MailSenderTest {
     assertThat(send(Occasion.OVER, "")).isInstanceOf(Receipt.Taken.class);
 
     MimeMessage begun = received("Warning");
-    assertThat(received("Over").getHeader("References")).containsExactly(begun.getMessageID());
+    assertThat(received("Resolved").getHeader("References")).containsExactly(begun.getMessageID());
     assertThat(begun.getHeader("Auto-Submitted")).containsExactly("auto-generated");
     assertThat(begun.getHeader("To")).containsExactly("ann@example.com, bob@example.com");
   }

@@ -62,9 +62,9 @@ class TargetCheckTest {
       textBlock =
           """
           -         | -                            | -       | -     | address | is required
-          -         | example.com                  | -       | -     | address | a absolute URL
+          -         | example.com                  | -       | -     | address | an absolute URL
           -         | https://exa mple.com         | -       | -     | address | is not a valid URL
-          -         | https://ann:pw@example.com   | -       | -     | address | no user and no password
+          -         | https://ann:pw@example.com   | -       | -     | address | must not contain credentials
           -         | ftp://example.com            | -       | -     | address | must begin with https
           fax       | https://example.com          | -       | -     | type    | must be one of
           pagerduty | -                            | -       | -     | secret  | is required
