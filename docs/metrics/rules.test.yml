@@ -3,7 +3,7 @@ rule_files: [rules.yml]
 evaluation_interval: 15s
 
 tests:
-  - name: all is well, though orders has had a failover
+  - name: no alert fires after a completed failover
     interval: 15s
     input_series:
       - {series: 'up{job="failover", instance="one"}', values: 1x100}
@@ -16,7 +16,7 @@ tests:
       - {series: 'failover_node_up{cluster="orders", node="b", region="us", instance="one"}', values: 1x100}
       - {series: 'failover_node_up{cluster="orders", node="c", region="emptied", instance="one"}', values: 0x100}
       - {series: 'failover_node_up{cluster="orders", node="d", region="emptied", instance="one"}', values: 0x100}
-      # The only standby of worked-on is switched off for planned work: whether it is up is left out.
+      # The only standby of worked-on is in maintenance, so it has no failover_node_up series.
       - {series: 'failover_node_up{cluster="worked-on", node="a", region="eu", instance="one"}', values: 1x100}
       - {series: 'failover_node_role{cluster="worked-on", node="a", region="eu", role="primary", instance="one"}', values: 1x100}
       - {series: 'failover_node_role{cluster="worked-on", node="b", region="planned", role="standby", instance="one"}', values: 1x100}
@@ -41,7 +41,7 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 20m, exp_samples: []}
 
-  - name: each alert is raised, once however many observers see it
+  - name: each alert fires once regardless of the number of instances
     interval: 15s
     input_series:
       - {series: 'up{job="failover", instance="one"}', values: 0x100}
@@ -114,22 +114,25 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, cluster: dead}
             exp_annotations:
-              summary: The primary of dead is lost, and nobody takes writes
+              summary: The primary of dead has failed and the cluster does not accept writes
+              description: Check on the cluster page why no failover has completed.
               runbook_url: docs/alerts.md#primary-lost
       - eval_time: 20m
         alertname: FailoverRegionLost
         exp_alerts:
           - exp_labels: {severity: critical, region: us}
             exp_annotations:
-              summary: No server in us answers
+              summary: No node in region us responds
+              description: Check on the overview that each affected cluster has a primary.
               runbook_url: docs/alerts.md#region-lost
-      # Whoever has paused bare knows that it is not ready.
+      # The paused cluster bare raises no readiness alert.
       - eval_time: 20m
         alertname: FailoverNotReady
         exp_alerts:
           - exp_labels: {severity: warning, cluster: stuck}
             exp_annotations:
-              summary: A lost primary of stuck would not be replaced
+              summary: Cluster stuck is not ready for failover
+              description: A failed primary would not be replaced. See the Readiness page.
               runbook_url: docs/alerts.md#not-ready
       - eval_time: 15s
         alertname: FailoverPrimaryLost

@@ -1,5 +1,5 @@
-# Alerts for Prometheus, from the metrics of docs/metrics.md. Whoever has the alerts of the program itself (docs/alerts.md)
-# needs the group failover-dashboard alone: a program that is away cannot say so. Runbooks are pages of this repository.
+# Prometheus alerting rules for the metrics in docs/metrics.md. If you use the built-in alerts (docs/alerts.md)
+# you still need the group failover-dashboard, which detects a stopped instance. Runbook paths are in this repository.
 groups:
   - name: failover-clusters
     rules:
@@ -8,34 +8,39 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: The primary of {{ $labels.cluster }} is lost, and nobody takes writes
+          summary: The primary of {{ $labels.cluster }} has failed and the cluster does not accept writes
+          description: Check on the cluster page why no failover has completed.
           runbook_url: docs/alerts.md#primary-lost
       - alert: FailoverRefused
         expr: max(failover_incidents_open{state="blocked"}) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} lost primaries wait for a person to decide"
+          summary: "{{ $value }} failovers are blocked"
+          description: Clients cannot write. Check the reason on the cluster page, then restore the primary or force a failover.
           runbook_url: docs/alerts.md#failover-refused
       - alert: FailoverNoPrimary
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"no_primary|primary_rejecting|primary_unreachable"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No primary of {{ $labels.cluster }} can be used
+          summary: Cluster {{ $labels.cluster }} has no usable primary
+          description: Clients may be unable to write. Check each node on the cluster page.
           runbook_url: docs/alerts.md#no-primary
       - alert: FailoverTwoPrimaries
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis="two_primaries"}) == 1
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: Two servers of {{ $labels.cluster }} take writes
+          summary: Two nodes of {{ $labels.cluster }} accept writes (split brain)
+          description: Data can diverge. Block client access to one node and select the correct primary on the cluster page.
           runbook_url: docs/alerts.md#two-primaries
       - alert: FailoverWritesStalled
         expr: max by (cluster) (failover_cluster_diagnosis{diagnosis=~"commits_stalled|writes_stalled"}) == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Commits on {{ $labels.cluster }} do not come through
+          summary: Commits on {{ $labels.cluster }} are stalled
+          description: Clients cannot commit. Check the synchronous standbys and the primary's disk.
           runbook_url: docs/alerts.md#writes-stalled
       - alert: FailoverNoStandby
         expr: |
@@ -44,7 +49,8 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The primary of {{ $labels.cluster }} has no standby
+          summary: The primary of {{ $labels.cluster }} has no available standby
+          description: A failed primary could not be replaced. Restore a standby.
           runbook_url: docs/alerts.md#no-standby
       - alert: FailoverReplicationLag
         expr: |
@@ -54,7 +60,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} replays too far behind its primary"
+          summary: "{{ $labels.node }} has a replay lag of more than 5 min or 50 MB"
+          description: The standby serves stale data. Check for long queries, a slow disk or insufficient bandwidth.
           runbook_url: docs/alerts.md#lag
       - alert: FailoverPrimarySlow
         expr: |
@@ -62,7 +69,8 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The primary {{ $labels.node }} takes more than a second to answer
+          summary: The primary {{ $labels.node }} takes more than 1 s to respond
+          description: Client queries may be slow too. Check the host's load and the network.
           runbook_url: docs/alerts.md#slow
       - alert: FailoverSlowCommits
         expr: |
@@ -72,6 +80,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Commits on {{ $labels.cluster }} take more than 500 ms
+          description: Client writes are slow. Check the primary's disk and the synchronous standbys.
           runbook_url: docs/alerts.md#slow-commits
       - alert: FailoverRegionLost
         expr: |
@@ -82,14 +91,16 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: No server in {{ $labels.region }} answers
+          summary: No node in region {{ $labels.region }} responds
+          description: Check on the overview that each affected cluster has a primary.
           runbook_url: docs/alerts.md#region-lost
       - alert: FailoverNotReady
         expr: min by (cluster) (failover_cluster_ready) == 0 unless on (cluster) (failover_cluster_paused == 1)
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: A lost primary of {{ $labels.cluster }} would not be replaced
+          summary: Cluster {{ $labels.cluster }} is not ready for failover
+          description: A failed primary would not be replaced. See the Readiness page.
           runbook_url: docs/alerts.md#not-ready
       - alert: FailoverPaused
         expr: max by (cluster) (failover_cluster_paused) == 1
@@ -97,12 +108,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Automatic failover of {{ $labels.cluster }} is paused
+          description: A failed primary would not be replaced. Resume automatic failover after the maintenance.
           runbook_url: docs/alerts.md#paused
       - alert: FailoverTooOften
         expr: max by (cluster) (changes(failover_cluster_term[1h])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }} has changed its primary {{ $value }} times within an hour"
+          description: Each change interrupts clients. Check the incident reports for a common cause.
           runbook_url: docs/alerts.md#failover
 
   - name: failover-dashboard
@@ -112,27 +125,31 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The observer {{ $labels.instance }} does not answer
+          summary: Failover Dashboard instance {{ $labels.instance }} is unresponsive
+          description: Failover needs a running instance. Check the host and the service.
           runbook_url: docs/alerts.md#observer-lost
       - alert: FailoverControlDatabaseAway
         expr: failover_dependency_up{dependency="control-database"} == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not reach the control database: no primary is replaced"
+          summary: "{{ $labels.instance }} cannot reach the control database"
+          description: This instance cannot start a failover. Check the control database and the network.
           runbook_url: docs/alerts.md#control-database-away
       - alert: FailoverRedisAway
         expr: failover_dependency_up{dependency="redis"} == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not reach Redis"
+          summary: "{{ $labels.instance }} cannot reach Redis"
+          description: Failover continues, but instances do not share live status. Check Redis and the network.
           runbook_url: docs/alerts.md#redis-away
       - alert: FailoverHistoryLost
         expr: increase(failover_events_dropped_total[15m]) > 0 or increase(failover_samples_dropped_total[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} could not keep all of the history"
+          summary: "{{ $labels.instance }} has dropped events or samples"
+          description: The history has gaps. Check the control database and the journal's disk space.
           runbook_url: docs/alerts.md#history-not-written
       - alert: FailoverDashboardSlow
         expr: |
@@ -140,45 +157,46 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} takes more than a second for every twentieth request"
+          summary: "{{ $labels.instance }} has a p95 REST latency of more than 1 s"
+          description: API clients are delayed. Check the instance's CPU, its heap and the control database.
           runbook_url: docs/performance.md
 
-  # Whoever guesses is soon locked out, so the first rule counts both. The bounds are yours to choose.
+  # Password guessing soon causes a lockout, so the first rule counts both. Adjust the thresholds as needed.
   - name: failover-access
     rules:
       - alert: FailoverPasswordsAreGuessed
         expr: sum(increase(failover_access_denied_total{kind=~"wrong_password|locked_out"}[10m])) > 50
         labels: {severity: warning}
         annotations:
-          summary: More attempts than usual were denied
+          summary: More than 50 sign-ins failed in 10 minutes
           runbook_url: docs/security.md#alerts-on-denied-access
       - alert: FailoverRightsAreProbed
         expr: sum(increase(failover_access_denied_total{kind="no_right"}[10m])) > 20
         labels: {severity: warning}
         annotations:
-          summary: More attempts than usual were denied
+          summary: More than 20 requests lacked permission in 10 minutes
           runbook_url: docs/security.md#alerts-on-denied-access
       - alert: FailoverTokensAreTried
         expr: sum(increase(failover_access_denied_total{kind="invalid_token"}[10m])) > 100
         labels: {severity: warning}
         annotations:
-          summary: More attempts than usual were denied
+          summary: More than 100 requests used an invalid token in 10 minutes
           runbook_url: docs/security.md#alerts-on-denied-access
       - alert: FailoverSessionWasStolen
         expr: sum(increase(failover_access_denied_total{kind="replayed_token"}[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: More attempts than usual were denied
+          summary: A token was replayed, so a session may have been stolen
           runbook_url: docs/security.md#alerts-on-denied-access
       - alert: FailoverIsAttackedFromAnotherSite
         expr: sum(increase(failover_access_denied_total{kind="cross_origin"}[10m])) > 10
         labels: {severity: warning}
         annotations:
-          summary: More attempts than usual were denied
+          summary: More than 10 cross-origin requests were denied in 10 minutes
           runbook_url: docs/security.md#alerts-on-denied-access
       - alert: FailoverProviderLetsNobodyIn
         expr: sum(increase(failover_access_denied_total{kind="provider_refused"}[10m])) > 10
         labels: {severity: warning}
         annotations:
-          summary: More attempts than usual were denied
+          summary: More than 10 sign-ins through the identity provider failed in 10 minutes
           runbook_url: docs/security.md#alerts-on-denied-access
