@@ -8,18 +8,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A command line: words, and options with a value each.
- *
- * @param words in their order
- * @param options by their name, without the dashes
+ * A parsed command line.
+ * @param words the positional arguments
+ * @param options option values by name, without the leading dashes
  */
 public record Arguments(List<String> words, Map<String, String> options) {
 
   /**
-   * Takes the command line apart.
-   *
-   * @param known the options that there are
-   */
+ * Parses a command line.
+ * @param known the names of the valid options
+ */
   public static Arguments parse(List<String> arguments, Set<String> known) {
     List<String> words = new ArrayList<>();
     Map<String, String> options = new HashMap<>();
@@ -32,7 +30,7 @@ public record Arguments(List<String> words, Map<String, String> options) {
       String name = argument.substring(2);
       if (!known.contains(name)) {
         throw new LauncherException(
-            "There is no option " + argument + " here. ./failover help lists them.");
+            "Unknown option " + argument + ". Run ./failover help to list the options.");
       }
       if (++i == arguments.size()) {
         throw new LauncherException("The option " + argument + " needs a value.");
@@ -46,7 +44,9 @@ public record Arguments(List<String> words, Map<String, String> options) {
     return options.getOrDefault(name, otherwise);
   }
 
-  /** A whole number of at least one. */
+  /**
+ * Returns an option as a positive integer.
+ */
   public int count(String name, int otherwise) {
     String value = option(name, Integer.toString(otherwise));
     try {
@@ -55,9 +55,9 @@ public record Arguments(List<String> words, Map<String, String> options) {
         return count;
       }
     } catch (NumberFormatException notANumber) {
-      // the sentence below says it
+      // Reported below.
     }
-    throw new LauncherException("--" + name + " needs a whole number from 1 on, not " + value);
+    throw new LauncherException("--" + name + " must be a positive integer, not " + value);
   }
 
   /**
@@ -68,7 +68,7 @@ public record Arguments(List<String> words, Map<String, String> options) {
     int megabytes = count("wal-segment-mb", otherwise);
     if (Integer.bitCount(megabytes) != 1 || megabytes > 32) {
       throw new LauncherException(
-          "--wal-segment-mb needs a power of two from 1 to 32, not " + megabytes);
+          "--wal-segment-mb must be a power of two from 1 to 32, not " + megabytes);
     }
     return megabytes;
   }
@@ -78,11 +78,13 @@ public record Arguments(List<String> words, Map<String, String> options) {
     return switch (value) {
       case "on" -> true;
       case "off" -> false;
-      default -> throw new LauncherException("--" + name + " is on or off, not " + value);
+      default -> throw new LauncherException("--" + name + " must be on or off, not " + value);
     };
   }
 
-  /** Pairs {@code NAME=VALUE}, separated by commas; empty when the option is left out. */
+  /**
+ * Parses comma-separated {@code NAME=VALUE} pairs; empty if the option is absent.
+ */
   public Map<String, String> settings(String name) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String pair : option(name, "").split(",")) {

@@ -8,7 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Speaks to the person at the terminal. */
+/**
+ * Prints messages and progress to the terminal.
+ */
 public final class Console {
   private static final ScheduledExecutorService CLOCK =
       Executors.newSingleThreadScheduledExecutor(
@@ -28,7 +30,9 @@ public final class Console {
     out.println(Sentence.toType(line));
   }
 
-  /** Does something that takes a while: one line that says what, and for how many seconds. */
+  /**
+ * Runs a task while showing its description and the elapsed time.
+ */
   public void step(String what, Runnable work) {
     make(
         what,
@@ -38,7 +42,9 @@ public final class Console {
         });
   }
 
-  /** As {@link #step}, and returns what came of it. */
+  /**
+ * Like {@link #step}, but returns the task's result.
+ */
   public <T> T make(String what, Supplier<T> work) {
     long start = time.nanoTime();
     Future<?> ticking =

@@ -14,7 +14,9 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.network.Latency;
 
-/** {@code ./failover demo}: two clusters over six regions, and the program that watches them. */
+/**
+ * Implements {@code ./failover demo}, which starts and monitors two clusters in six regions.
+ */
 final class Demo {
   private static final Duration WRITE_EVERY = Duration.ofMillis(100);
   private static final Duration WRITER_PATIENCE = Duration.ofSeconds(2);
@@ -27,7 +29,7 @@ final class Demo {
       return;
     }
     if (!Arguments.parse(arguments, Set.of()).words().isEmpty()) {
-      throw new LauncherException("It is ./failover demo, or ./failover demo status.");
+      throw new LauncherException("Usage: ./failover demo [status]");
     }
     Path directory = directory(environment);
     StateDirectory.takeEmpty(directory, "The demo");
@@ -50,7 +52,9 @@ final class Demo {
     return StateDirectory.of(environment.repository(), "demo");
   }
 
-  /** Of all settings those alone that its visitors have to know. */
+  /**
+ * Returns the few user settings that also apply to the demo.
+ */
   private static Map<String, String> told(Environment environment) {
     Map<String, String> told = new HashMap<>(environment.variables());
     told.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST", "FAILOVER_HTTPS_HOST"));
@@ -59,8 +63,8 @@ final class Demo {
   }
 
   /**
-   * Whoever has told a Prometheus of it need not do so again: the demo's own secrets go with it.
-   */
+ * Stored outside the demo directory, so that a Prometheus configuration survives restarts.
+ */
   private static String metricsPassword(Environment environment) {
     return environment
         .variables()
@@ -80,9 +84,9 @@ final class Demo {
       Latency.apply(cluster, DemoTopology.OBSERVER_REGION);
     }
     demo.lab().startWriters(WRITE_EVERY, WRITER_PATIENCE);
-    console.step("Starting the program in Open Liberty", demo::awaitReady);
+    console.step("Starting Failover Dashboard in Open Liberty", demo::awaitReady);
     console.step("Registering the clusters", () -> demo.importInventory(UnaryOperator.identity()));
-    console.step("Waiting until every standby streams", demo::awaitHealthy);
+    console.step("Waiting for all standbys to stream", demo::awaitHealthy);
   }
 
   private static void sayHowToTry(LabProgram demo, Environment environment) {
@@ -94,12 +98,12 @@ final class Demo {
         """
         Open %s and sign in: user admin, password %s
 
-        Then end the primary of orders, and watch the page:  kill -9 %s
+        Then kill the primary of orders and watch the failover:  kill -9 %s
         (its process id changes with every failover: ./failover demo status shows it)
 
-        What Prometheus reads:  curl -k -u metrics:%s %s/metrics
+        Prometheus metrics:  curl -k -u metrics:%s %s/metrics
 
-        Ctrl-C ends the demo and everything it started.
+        Ctrl-C stops the demo and everything it started.
         """
             .formatted(
                 page,

@@ -4,13 +4,17 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.embedded.ChildProcess;
 
-/** Ctrl-C, or a signal that asks to end: closes what runs, once, before the JVM goes. */
+/**
+ * Runs cleanup once when the JVM receives Ctrl-C or a termination signal.
+ */
 public final class Ending {
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
   private Ending() {}
 
-  /** Registers what has to be closed when the process is asked to end. */
+  /**
+ * Registers a cleanup task.
+ */
   public static void closes(String name, Runnable close) {
     ChildProcess.atEnd(
         name,
@@ -20,12 +24,16 @@ public final class Ending {
         });
   }
 
-  /** Whether the process was asked to end. */
+  /**
+ * Whether shutdown has started.
+ */
   static boolean hasBegun() {
     return BEGUN.get();
   }
 
-  /** Keeps the process running until it is asked to end. */
+  /**
+ * Blocks until the process is terminated.
+ */
   static void await() {
     try {
       new CountDownLatch(1).await();

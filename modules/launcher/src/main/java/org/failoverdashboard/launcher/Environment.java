@@ -13,10 +13,9 @@ import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What a command finds around itself.
- *
- * @param repository the checkout of {@code ./failover}, or the release of {@code bin/failover}
- * @param variables of the process, with all that {@link Settings} adds
+ * The context of a command: installation directory, settings, clock and console.
+ * @param repository the source checkout or the unpacked release
+ * @param variables the environment variables, merged with the other {@link Settings} sources
  */
 public record Environment(
     Path repository, Map<String, String> variables, Time time, Console console) {
@@ -26,10 +25,9 @@ public record Environment(
   }
 
   /**
-   * @param arguments of which one may name the program's data, and with it what the console saved
-   * @param anybodys whether the command is one for people who may not read the program's passwords:
-   *     it goes without what is kept from them
-   */
+ * @param arguments may name the data directory, which holds the settings saved in Admin Center
+ * @param anybodys whether the command may skip settings files that this user cannot read
+ */
   static Environment ofProcess(List<String> arguments, boolean anybodys) {
     Time time = new SystemTime();
     Path repository =
@@ -38,13 +36,17 @@ public record Environment(
     return new Environment(repository, variables, time, new Console(System.out, time));
   }
 
-  /** Refuses values that cannot be right, and says aloud which settings nothing reads. */
+  /**
+ * Rejects invalid settings and warns about ignored ones.
+ */
   void check() {
     Settings.check(variables);
     Settings.unread(variables).forEach(each -> console.say("WARNING: " + each));
   }
 
-  /** Says where nobody will reach the program, which watches all the same. */
+  /**
+ * Warns about unusable listen addresses. Monitoring runs regardless.
+ */
   void warnOfAddresses() {
     Stream.of("http", "https")
         .flatMap(scheme -> LibertyServer.strangeAddress(scheme, variables).stream())
@@ -56,11 +58,13 @@ public record Environment(
       time.sleep(duration);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LauncherException("Interrupted while measuring", e);
+      throw new LauncherException("Interrupted while waiting", e);
     }
   }
 
-  /** Whether it comes about within that time; asked again and again, with a pause between. */
+  /**
+ * Polls a condition and returns whether it became true before the timeout.
+ */
   public boolean await(Duration atMost, Duration pause, BooleanSupplier happened) {
     long limit = time.nanoTime() + atMost.toNanos();
     while (!happened.getAsBoolean()) {
@@ -80,7 +84,9 @@ public record Environment(
     return port("FAILOVER_HTTPS_PORT", 9443);
   }
 
-  /** Where the program answers in the clear. */
+  /**
+ * Returns the plain HTTP address of the dashboard.
+ */
   public URI http() {
     return LibertyServer.uri("http", variables, httpPort());
   }
@@ -89,14 +95,16 @@ public record Environment(
     return LibertyServer.uri("https", variables, httpsPort());
   }
 
-  /** The variables that configure the program, which reads the administrator's directory too. */
+  /**
+ * Returns the environment variables to pass to the dashboard process.
+ */
   Map<String, String> ofProgram() {
     Map<String, String> all = new HashMap<>(variables);
     all.keySet().removeIf(name -> !name.startsWith("FAILOVER_") && !name.startsWith("OTEL_"));
-    // As in a file: what is empty is not set.
+    // As in the configuration file, an empty value means unset.
     all.values().removeIf(String::isBlank);
     all.putIfAbsent("FAILOVER_CONF", repository.resolve("conf").toString());
-    // For its log: whoever looks there may not see this terminal.
+    // Repeats the warnings in the server log.
     all.put("FAILOVER_UNREAD_SETTINGS", String.join("\n", Settings.unread(variables)));
     return all;
   }
@@ -110,7 +118,7 @@ public record Environment(
         return port;
       }
     } catch (NumberFormatException notANumber) {
-      // the sentence below says it
+      // Reported below.
     }
     throw new LauncherException(variable + " is not a port between 1 and 65535: " + value);
   }

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.lab.control.LabClient;
 
-/** {@code ./failover lab}: does something to a node of the running demo. */
+/**
+ * Implements {@code ./failover lab}, which injects and clears faults in the running demo.
+ */
 final class LabCommand {
   private static final Set<String> OPTIONS =
       Set.of("primary", "kind", "proxy", "peer", "ms", "bytes_per_second");
@@ -17,8 +19,8 @@ final class LabCommand {
     Arguments parsed = Arguments.parse(arguments, OPTIONS);
     if (parsed.words().size() != 3) {
       throw new LauncherException(
-          "It is ./failover lab COMMAND CLUSTER NODE; the commands are kill, stop, start, pause,"
-              + " resume, rejoin, fault and heal.");
+          "Usage: ./failover lab COMMAND CLUSTER NODE. The commands are kill, stop,"
++ " start, pause, resume, rejoin, fault and heal.");
     }
     Map<String, String> parameters = new HashMap<>(parsed.options());
     parameters.put("cluster", parsed.words().get(1));

@@ -1,6 +1,8 @@
 package org.failoverdashboard.launcher;
 
-/** It cannot go on. The message is a sentence for people: what, where, what to do. */
+/**
+ * A command failure whose message is shown to the user: what failed, why, and what to do.
+ */
 public final class LauncherException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -16,11 +16,13 @@ import org.failoverdashboard.launcher.kubernetes.Services;
 /** Runs one command of {@code ./failover}. */
 public final class Main {
   /**
-   * Its reports of what it looked at would drown what is said to people; held, or it is forgotten.
-   */
+ * Limits Flyway's output. The reference keeps the logger from being garbage collected.
+ */
   private static final Logger TABLES = Logger.getLogger("org.flywaydb");
 
-  /** They ask the running program, or run one of their own. */
+  /**
+ * Commands that work without read access to the installation's settings files.
+ */
   private static final Set<String> ANYBODYS = Set.of("add", "demo", "lab", "status");
 
   private Main() {}
@@ -29,7 +31,9 @@ public final class Main {
     carryOut(Main::run, arguments);
   }
 
-  /** Ends the JVM: with 1 and a sentence when the command cannot be carried out. */
+  /**
+ * Runs a command and exits the JVM. A failure prints a message and exits with status 1.
+ */
   public static void carryOut(BiConsumer<List<String>, Environment> command, String... arguments) {
     TABLES.setLevel(Level.WARNING);
     boolean anybodys = arguments.length > 0 && ANYBODYS.contains(arguments[0]);
@@ -45,7 +49,7 @@ public final class Main {
 
   private static void run(List<String> arguments, Environment environment) {
     if (arguments.isEmpty()) {
-      throw new LauncherException("Which command? ./failover help lists them.");
+      throw new LauncherException("No command given. Run ./failover help to list the commands.");
     }
     List<String> rest = arguments.subList(1, arguments.size());
     switch (arguments.getFirst()) {
@@ -62,7 +66,7 @@ public final class Main {
       case "verify-history" -> VerifyHistory.run(rest, environment);
       default ->
           throw new LauncherException(
-              "There is no command '" + arguments.getFirst() + "'. ./failover help lists them.");
+              "Unknown command '" + arguments.getFirst() + "'. Run ./failover help to list the commands.");
     }
   }
 }

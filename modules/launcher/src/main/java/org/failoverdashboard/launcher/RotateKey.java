@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
 
 /**
- * {@code ./failover rotate-key}: everything that is stored encrypted, under a new secret key. The
- * keys come from the environment, as they do for the program; or, of a program that {@code
- * ./failover start} runs, from its directory. It may be ended at any moment and run again.
+ * Implements {@code ./failover rotate-key}, which re-encrypts all stored secrets with a new key. The keys come from the environment or from the data directory. The command is safe to interrupt and run again.
  */
 final class RotateKey {
   private static final String KEY = "FAILOVER_SECRET_KEY";
@@ -29,7 +27,7 @@ final class RotateKey {
     Arguments parsed = Arguments.parse(arguments, Set.of("data", LEAVING));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
-          "It is ./failover rotate-key [--data DIR] [--leave-unreadable on].");
+          "Usage: ./failover rotate-key [--data DIR] [--leave-unreadable on]");
     }
     Map<String, String> variables = environment.variables();
     if (variables.containsKey(KEY) || variables.containsKey(PREVIOUS)) {
@@ -49,10 +47,10 @@ final class RotateKey {
     environment
         .console()
         .say(
-            "Once every instance has had the new key for 12 hours, as long as a session lasts,"
-                + " start them without "
+            "After every instance has run with the new key for 12 hours (the session"
++ " lifetime), restart them without "
                 + PREVIOUS
-                + ". Keep the old key as long as backups from before: they want it.");
+                + ". Keep the old key for as long as you keep earlier backups, which need it.");
   }
 
   private static void ofDirectory(Arguments parsed, Environment environment) {
@@ -61,13 +59,13 @@ final class RotateKey {
       throw new LauncherException(
           "There is no secrets.properties in "
               + data
-              + ". Name the program's directory with --data, or the keys by "
+              + ". Specify the data directory with --data, or set "
               + KEY
               + " and "
               + PREVIOUS
               + ".");
     }
-    StateDirectory.take(data, "The program");
+    StateDirectory.take(data, "Failover Dashboard");
     ProgramSecrets secrets = ProgramSecrets.withNewKey(data);
     reseal(parsed, environment, secrets.secretKey(), String.valueOf(secrets.previousKey()));
     ProgramSecrets.keyReplaced(data, environment.time().now());
@@ -80,11 +78,11 @@ final class RotateKey {
     String key = environment.variables().getOrDefault(name, "").strip();
     if (key.isEmpty()) {
       throw new LauncherException(
-          "Give the new key as "
+          "Set the new key in "
               + KEY
-              + " and the one before as "
+              + " and the old key in "
               + PREVIOUS
-              + ", as every instance has them by now.");
+              + ", with the same values as on every instance.");
     }
     return key;
   }
@@ -100,7 +98,8 @@ final class RotateKey {
       throw new LauncherException(String.valueOf(e.getMessage()), e);
     } catch (SQLException e) {
       throw new LauncherException(
-          "Nothing was changed, run it again; the control database said: " + Sql.why(e), e);
+          "Key rotation failed and nothing was changed. Run it again. Control database"
++ " error: " + Sql.why(e), e);
     }
   }
 
@@ -108,10 +107,10 @@ final class RotateKey {
     console.say(
         done.anew().entrySet().stream()
             .map(kind -> kind.getValue() + " " + kind.getKey())
-            .collect(Collectors.joining(", ", "Encrypted anew: ", ".")));
+            .collect(Collectors.joining(", ", "Re-encrypted: ", ".")));
     if (!done.left().isEmpty()) {
       console.say(
-          "Left as it is, since neither key opens it: " + String.join(", ", done.left()) + ".");
+          "Skipped because neither key decrypts them: " + String.join(", ", done.left()) + ".");
     }
   }
 }

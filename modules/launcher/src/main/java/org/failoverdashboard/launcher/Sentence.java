@@ -6,7 +6,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says to a person why a command cannot go on, and what to do where that is known. */
+/**
+ * Formats an exception as a command-line error message, with a remedy if one is known.
+ */
 final class Sentence {
   private static final String NO_SPACE = "No space left on device";
 
@@ -20,12 +22,16 @@ final class Sentence {
     return what;
   }
 
-  /** What stands there as {@code ./failover} is called as it was called this time. */
+  /**
+ * Replaces {@code ./failover} with the command name that the user actually ran.
+ */
   static String toType(String text) {
     return text.replace("./failover", System.getProperty("failover.command", "./failover"));
   }
 
-  /** What is wrapped without words of its own has the name of a class for its message. */
+  /**
+ * Avoids the class name that a wrapper exception uses as its default message.
+ */
   private static String what(RuntimeException failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure.getCause();
@@ -35,12 +41,14 @@ final class Sentence {
     return message.equals(cause.toString()) ? reason(cause) : message + ": " + reason(cause);
   }
 
-  /** What the system says of a file is often nothing but the file's name. */
+  /**
+ * Describes file system exceptions whose message is only a path.
+ */
   static String reason(Throwable refused) {
     return switch (refused) {
       case FileAlreadyExistsException file ->
-          file.getFile() + " is there already and is no directory";
-      case AccessDeniedException file -> "you have no right to write " + file.getFile();
+          file.getFile() + " exists and is not a directory";
+      case AccessDeniedException file -> "you do not have permission to write " + file.getFile();
       default -> String.valueOf(refused.getMessage());
     };
   }

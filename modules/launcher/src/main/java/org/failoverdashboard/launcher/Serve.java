@@ -11,19 +11,19 @@ import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.Platform;
 
 /**
- * {@code ./failover serve}: the program alone, with a control database and a Redis that others run,
- * in place of this process: for containers and services. It does not wait for what it depends on,
- * which may be away while it starts.
+ * Implements {@code ./failover serve}, which replaces this process with the dashboard server, for containers and services. The control database and Redis are external and may be unavailable at startup.
  */
 final class Serve {
-  /** Without them `start` makes something up, which several observers could not share. */
+  /**
+ * Required because the defaults of {@code start} cannot be shared between instances.
+ */
   private static final Map<String, String> NEEDED = new LinkedHashMap<>();
 
   static {
-    NEEDED.put("FAILOVER_DB_HOST", "where the control database is");
-    NEEDED.put("FAILOVER_REDIS_URL", "where Redis is, such as redis://:password@redis:6379");
+    NEEDED.put("FAILOVER_DB_HOST", "the host of the control database");
+    NEEDED.put("FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
     NEEDED.put(
-        "FAILOVER_SECRET_KEY", "the key of all observers; make one with: openssl rand -base64 32");
+        "FAILOVER_SECRET_KEY", "the key that all instances share. Generate one with: openssl rand -base64 32");
   }
 
   private Serve() {}
@@ -31,19 +31,19 @@ final class Serve {
   static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("data"));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("It is ./failover serve [--data DIR].");
+      throw new LauncherException("Usage: ./failover serve [--data DIR]");
     }
     environment.check();
     Map<String, String> given = environment.ofProgram();
     NEEDED.forEach((name, what) -> {
       if (given.getOrDefault(name, "").isBlank()) {
-        throw new LauncherException("Say by " + name + " " + what + ".");
+        throw new LauncherException("Set " + name + " to " + what + ".");
       }
     });
     Path data = Start.dataDirectory(parsed, environment);
     StateDirectory.take(
         data,
-        "The program",
+        "Failover Dashboard",
         () -> LibertyServer.refusePorts(given, environment.httpPort(), environment.httpsPort()));
     environment.warnOfAddresses();
     Map<String, String> variables = new HashMap<>();

@@ -30,12 +30,12 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 
 /**
- * What the program is told: by {@code failover.conf} in the administrator's own directory, by the
- * environment, which goes before it, and by Liberty's console, which goes first. {@code
- * docs/settings.md} says what each setting means.
+ * Loads and validates the settings. In increasing precedence, the sources are {@code failover.conf}, the environment and Liberty's Admin Center. {@code docs/settings.md} describes each setting.
  */
 final class Settings {
-  /** Lines {@code NAME=VALUE}, as systemd, Docker and Compose read them too. */
+  /**
+ * Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read.
+ */
   private static final String FILE = "failover.conf";
 
   private static final String DIRECTORY = "FAILOVER_CONF";
@@ -46,19 +46,19 @@ final class Settings {
 
   private static final String OWN = "FAILOVER_";
 
-  /** OpenTelemetry's own settings, of which its releases know ever more. */
+  /**
+ * OpenTelemetry settings are not validated, because each release adds more.
+ */
   private static final String TELEMETRY = "OTEL_";
 
   /**
-   * Earlier releases took every name that begins so from a file. One that nothing reads must not
-   * stop the start after an upgrade: it is told, as one of the environment.
-   */
+ * Earlier releases accepted any name with these prefixes. Unknown ones only cause a warning, so that an upgrade still starts.
+ */
   private static final List<String> FORGIVEN = List.of("FAILOVER_OIDC_", "FAILOVER_LDAP_");
 
   /**
-   * What Kubernetes tells of each service, here of those whose names begin with "failover"
-   * (kubernetes.io, "Service", "Environment variables"). A port alone is told as {@code tcp://…}.
-   */
+ * Matches the variables that Kubernetes injects for Services whose names begin with "failover" (kubernetes.io, "Service", "Environment variables").
+ */
   private static final Pattern SERVICE =
       Pattern.compile(
           "FAILOVER_(\\w+_)?(SERVICE_HOST=.*|SERVICE_PORT(_\\w+)?=.*|PORT=\\w+://.*"
@@ -68,7 +68,7 @@ final class Settings {
   private static final Kind SECRET = new Kind("text", true, _ -> true);
   private static final Kind KEY =
       new Kind(
-          "32 bytes in Base64 (make one with: openssl rand -base64 32)", true, Settings::isKey);
+          "32 bytes in Base64 (generate one with: openssl rand -base64 32)", true, Settings::isKey);
   private static final Kind PORT = number("a port", 1, 65_535);
   private static final Kind PORT_OR_NONE = number("a port", 0, 65_535);
   private static final Kind COUNT = number("a whole number", 0, Integer.MAX_VALUE);
@@ -83,17 +83,21 @@ final class Settings {
           false,
           text -> Files.isReadable(Path.of(text)));
 
-  /** As MicroProfile Config reads a boolean, with the opposites. */
+  /**
+ * The boolean values of MicroProfile Config, and their opposites.
+ */
   private static final Kind SWITCH =
       oneOf("true", "false", "yes", "no", "on", "off", "y", "n", "1", "0");
 
   private static final Kind TLS =
       oneOf("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
-  /** The JVM starts with a heap of this many, see {@code jvm.options}. */
+  /**
+ * The minimum is the initial heap size in {@code jvm.options}.
+ */
   private static final Kind HEAP = number("a number of megabytes", 256, Integer.MAX_VALUE);
 
-  // As the web application bounds them, which would not get ready with another value.
+  // These limits match those that the web application enforces at startup.
   private static final Kind KEPT_DAYS = number("a number of days", 30, Integer.MAX_VALUE);
   private static final Kind ITERATIONS = number("a whole number", 1_000, 5_000_000);
   private static final Kind IDLE = duration("PT15M", "PT12H");
@@ -126,13 +130,14 @@ final class Settings {
     are(PASSWORD_LIFE, "GIVEN_PASSWORD_LIFE");
     are(READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
     are(READABLE, "ALERTS_CA_FILE");
-    // The web application says what is wrong with these, and goes on without.
+    // The web application validates these, and runs without the provider if they are
+// invalid.
     are(TEXT, "OIDC_ISSUER OIDC_CLIENT_ID OIDC_ROLES OIDC_GROUPS_CLAIM OIDC_NAME_CLAIM");
     are(TEXT, "OIDC_LABEL OIDC_SCOPES OIDC_SESSION OIDC_CA_FILE");
     are(TEXT, "LDAP_URL LDAP_STARTTLS LDAP_BIND_DN LDAP_PEOPLE LDAP_FILTER LDAP_ID_ATTRIBUTE");
     are(TEXT, "LDAP_GROUPS_ATTRIBUTE LDAP_GROUPS LDAP_ROLES LDAP_LABEL LDAP_SESSION LDAP_CA_FILE");
     are(SECRET, "OIDC_CLIENT_SECRET LDAP_BIND_PASSWORD");
-    // Read by rejoin.sh, which this program runs.
+    // Read by rejoin.sh.
     are(TEXT, "REJOIN_CONF");
     are(SWITCH, "SIGN_IN_PASSWORDS");
     are(TLS, "DB_TLS NODES_TLS");
@@ -145,21 +150,19 @@ final class Settings {
   private Settings() {}
 
   /**
-   * What a value has to be.
-   *
-   * @param wanted in words that follow "has to be"
-   * @param secret is never shown, and may stand in a file of its own
-   */
+ * The type and validation rule of a setting.
+ * @param wanted completes the phrase "must be"
+ * @param secret whether the value is hidden in messages and may be read from a file
+ */
   private record Kind(String wanted, boolean secret, Predicate<String> fits) {}
 
   /**
-   * All that counts: of a file of settings too, with the secrets that stand in files of their own.
-   *
-   * @param home a checkout, or an unpacked release
-   * @param variables of the process
-   * @param arguments of the command; {@code --data} goes before {@code FAILOVER_DATA}
-   * @param anybodys to go on without files that this user may not read
-   */
+ * Merges all settings sources, including secret files.
+ * @param home the source checkout or the unpacked release
+ * @param variables the process environment
+ * @param arguments the command line; {@code --data} overrides {@code FAILOVER_DATA}
+ * @param anybodys whether to skip files that this user cannot read
+ */
   static Map<String, String> of(
       Path home, Map<String, String> variables, List<String> arguments, boolean anybodys) {
     Map<String, String> all = new HashMap<>();
@@ -188,14 +191,15 @@ final class Settings {
   }
 
   /**
-   * Whether it is there for others: it may hold passwords. Where this user may not look, a file
-   * neither exists nor does not (Java's {@code Files.notExists}).
-   */
+ * Whether the file may exist but is unreadable. {@code Files.notExists} is also false when the directory is inaccessible.
+ */
   private static boolean isKept(Path file) {
     return !Files.notExists(file) && !Files.isReadable(file);
   }
 
-  /** Refuses a value that cannot be right, before anything is started or made. */
+  /**
+ * Rejects invalid values before anything is started or created.
+ */
   static void check(Map<String, String> variables) {
     for (Map.Entry<String, Kind> known : KNOWN.entrySet()) {
       String value = variables.getOrDefault(known.getKey(), "").strip();
@@ -203,17 +207,16 @@ final class Settings {
       if (!value.isEmpty() && !kind.fits().test(value)) {
         throw new LauncherException(
             known.getKey()
-                + " has to be "
+                + " must be "
                 + kind.wanted()
-                + (kind.secret() ? "." : ", and is \"" + value + "\"."));
+                + (kind.secret() ? "." : ", but is \"" + value + "\"."));
       }
     }
   }
 
   /**
-   * A sentence for each setting that nothing reads. In the environment these were passed over
-   * always, and stop no start; but who misspells a setting goes without it.
-   */
+ * Returns a warning for each ignored setting. Unknown environment variables do not prevent startup, but are often misspellings.
+ */
   static List<String> unread(Map<String, String> variables) {
     Stream<String> halves =
         Stream.of(
@@ -225,9 +228,9 @@ final class Settings {
             .filter(each -> each.getKey().startsWith(OWN) && !each.getValue().isBlank())
             .filter(each -> !isKnown(each.getKey()) && !SERVICE.matcher(each.toString()).matches())
             .map(each ->
-                "There is no setting "
+                "Unknown setting "
                     + each.getKey()
-                    + ", so nothing reads it."
+                    + " is ignored."
                     + meant(each.getKey()));
     return Stream.concat(unknown, halves).sorted().toList();
   }
@@ -236,12 +239,12 @@ final class Settings {
     return variables.getOrDefault(given, "").isBlank()
             || !variables.getOrDefault(other, "").isBlank()
         ? Optional.empty()
-        : Optional.of("%s is set without %s, so nothing reads it.".formatted(given, other));
+        : Optional.of("%s is ignored because %s is not set.".formatted(given, other));
   }
 
   private static String meant(String name) {
     return Typos.nearest(name, KNOWN.keySet().stream())
-        .map(known -> " The nearest one is " + known + ".")
+        .map(known -> " The closest match is " + known + ".")
         .orElse("");
   }
 
@@ -262,8 +265,8 @@ final class Settings {
                     file,
                     i + 1,
                     equals < 0
-                        ? "a line is NAME=VALUE, or begins with #."
-                        : "there is no setting " + name + "." + meant(name)));
+                        ? "expected NAME=VALUE or a comment starting with #."
+                        : "unknown setting " + name + "." + meant(name)));
       }
       String value = unquoted(line.substring(equals + 1).strip());
       if (!value.isBlank()) {
@@ -273,7 +276,9 @@ final class Settings {
     return settings;
   }
 
-  /** Liberty reads the same file; the launcher has to know ports, and refuses what is wrong. */
+  /**
+ * Reads the settings saved in Admin Center, to learn the ports and validate the values.
+ */
   private static Map<String, String> ofConsole(Path file) {
     Map<String, String> settings = new HashMap<>();
     if (Files.notExists(file)) {
@@ -292,7 +297,7 @@ final class Settings {
           String setting = name.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
           if (!isTaken(setting)) {
             throw new LauncherException(
-                "%s: there is no setting %s.%s docs/settings.md lists all settings."
+                "%s: unknown setting %s.%s docs/settings.md lists all settings."
                     .formatted(file, name, meant(setting)));
           }
           settings.put(setting, variable.getAttribute("value"));
@@ -307,7 +312,9 @@ final class Settings {
     }
   }
 
-  /** Passwords and keys may stand in files, such as {@code FAILOVER_DB_PASSWORD_FILE} names. */
+  /**
+ * Reads secrets from files named by settings such as {@code FAILOVER_DB_PASSWORD_FILE}.
+ */
   private static Map<String, String> secrets(Map<String, String> all, boolean anybodys) {
     Map<String, String> read = new HashMap<>();
     all.forEach((name, value) -> {
@@ -317,7 +324,7 @@ final class Settings {
           && !(anybodys && !Files.isReadable(Path.of(value.strip())))) {
         if (!all.getOrDefault(secret, "").isBlank()) {
           throw new LauncherException(
-              secret + " and " + name + " are both given: take one of them out.");
+              secret + " and " + name + " are both set. Remove one of them.");
         }
         read.put(secret, String.join("\n", lines(Path.of(value.strip()), name)).strip());
       }
@@ -325,7 +332,9 @@ final class Settings {
     return read;
   }
 
-  /** The secret that stands in the file that this setting names; null where it is none of these. */
+  /**
+ * Returns the secret setting that a {@code _FILE} setting provides, or null.
+ */
   private static @Nullable String secretIn(String name) {
     if (KNOWN.containsKey(name) || !name.endsWith(IN_FILE)) {
       return null;
@@ -339,7 +348,9 @@ final class Settings {
     return KNOWN.containsKey(name) || name.startsWith(TELEMETRY) || secretIn(name) != null;
   }
 
-  /** Whether a file may have it. */
+  /**
+ * Whether a settings file may contain this name.
+ */
   private static boolean isTaken(String name) {
     return isKnown(name) || FORGIVEN.stream().anyMatch(name::startsWith);
   }
@@ -348,10 +359,10 @@ final class Settings {
     try {
       return Files.readAllLines(file);
     } catch (MalformedInputException e) {
-      throw new LauncherException(file + " is not text in UTF-8: save it in that encoding.", e);
+      throw new LauncherException(file + " is not valid UTF-8. Save it in that encoding.", e);
     } catch (IOException e) {
       throw new LauncherException(
-          "%s cannot be read by the user %s: see that it is there and readable, or name another place by %s."
+          "%s cannot be read by the user %s. Check that it exists and is readable, or set %s to another path."
               .formatted(file, user(), setting),
           e);
     }

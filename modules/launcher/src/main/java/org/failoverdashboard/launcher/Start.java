@@ -29,12 +29,16 @@ import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
 
-/** {@code ./failover start}: the program for somebody's own clusters. */
+/**
+ * Implements {@code ./failover start}, which runs the dashboard with its embedded dependencies.
+ */
 public final class Start {
   private static final String HOST = "FAILOVER_DB_HOST";
   private static final String KEY = "FAILOVER_SECRET_KEY";
 
-  /** Set by systemd where it keeps what is said (systemd.exec(5)): no place for a password. */
+  /**
+ * Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed.
+ */
   private static final String JOURNAL = "JOURNAL_STREAM";
 
   private Start() {}
@@ -42,27 +46,28 @@ public final class Start {
   static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("data", RotateKey.LEAVING));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("It is ./failover start [--data DIR] [--leave-unreadable on].");
+      throw new LauncherException("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
     }
     environment.check();
     Path data = dataDirectory(parsed, environment);
     ProgramSettings settings = settings(data, environment);
-    StateDirectory.take(data, "The program", () -> Program.require(settings));
+    StateDirectory.take(data, "Failover Dashboard", () -> Program.require(settings));
     environment.warnOfAddresses();
     ControlUpgrade.run(settings, environment, BinaryCache.of(RunAs.detect()));
     Program program = Program.start(settings, environment.time());
     Ending.closes("stop-program", program::close);
     refuseWhatIsOthers(settings, environment, parsed.isOn(RotateKey.LEAVING, false));
     Console console = environment.console();
-    boolean ready = console.make("Starting the program", program::awaitUsable);
+    boolean ready = console.make("Starting Failover Dashboard", program::awaitUsable);
     if (ready) {
       EarlierControl.prove(settings);
     } else if (LibertyServer.strangeAddress("http", settings.environment()).isEmpty()) {
       String refused = program.liberty().refused();
       console.say(
           refused.isEmpty()
-              ? "Its control database or its Redis does not answer yet. It goes on without: ./failover status says which."
-              : refused + "\nIt tries again every few seconds. Nobody can sign in before that.");
+              ? "The control database or Redis is not available yet. Startup continues."
++ " Run ./failover status for details."
+              : refused + "\nRetrying every few seconds. Users cannot sign in until this succeeds.");
     }
     boolean logged = environment.variables().containsKey(JOURNAL);
     console.say(
@@ -73,16 +78,16 @@ public final class Start {
           user admin, password %s
           for Prometheus: %s/metrics, user metrics, password %s
 
-        Its data and its generated secrets are in %s: back it up.
-        Add a cluster in another terminal: ./failover add HOST%s. Ctrl-C ends the program.
+        Data and generated secrets are in %s: back it up.
+        Add a cluster in another terminal: ./failover add HOST%s. Ctrl-C stops Failover Dashboard.
         """
             .formatted(
                 ready ? "is ready" : "runs",
                 program.uri(),
                 environment.https(),
-                logged ? "in secrets.properties there" : program.adminPassword(),
+                logged ? "in secrets.properties" : program.adminPassword(),
                 environment.https(),
-                logged ? "as you set it by FAILOVER_METRICS_PASSWORD" : program.metricsPassword(),
+                logged ? "as set in FAILOVER_METRICS_PASSWORD" : program.metricsPassword(),
                 real(data),
                 parsed.options().containsKey("data") ? " --data " + real(data) : ""));
     EmbeddedServerException ended = program.liberty().awaitEnd();
@@ -92,7 +97,9 @@ public final class Start {
     Ending.await();
   }
 
-  /** A copy of the link that an installed release has would be no backup. */
+  /**
+ * Resolves symbolic links, so that the user backs up the data and not a link.
+ */
   private static Path real(Path data) {
     try {
       return data.toRealPath();
@@ -101,15 +108,17 @@ public final class Start {
     }
   }
 
-  /** A control database that does not answer yet is looked at by the program itself. */
+  /**
+ * Checks the schema version and the key, if the control database is already available.
+ */
   private static void refuseWhatIsOthers(
       ProgramSettings settings, Environment environment, boolean leaving) {
     Map<String, String> told = settings.environment();
     try (ControlServer control = ControlServer.open(settings, environment.time())) {
       refuseLaterData(
           control.dataSource(), told.getOrDefault(HOST, settings.directory().toString()));
-      // Whoever restored a backup without its key enters the passwords again, under a generated
-      // one.
+      // Skipped for a generated key: after a restore without the old key, users re-enter the
+// passwords.
       if (!leaving && (told.containsKey(KEY) || told.containsKey(HOST))) {
         ProgramSecrets secrets = ProgramSecrets.in(settings.directory());
         refuseOtherKey(
@@ -119,25 +128,26 @@ public final class Start {
                 told.getOrDefault(KEY + "_PREVIOUS", secrets.previousKey())));
       }
     } catch (FlywayException | SQLException away) {
-      // The program waits for it.
+      // The dashboard waits for the control database and checks it then.
     }
   }
 
-  /** An earlier release does not know what a later one keeps. */
+  /**
+ * Rejects a schema that a newer release has migrated.
+ */
   static void refuseLaterData(DataSource control, String where) {
     Flyway tables = Flyway.configure().dataSource(control).load();
     if (Stream.of(tables.info().all())
         .anyMatch(one -> one.getState() == MigrationState.FUTURE_SUCCESS)) {
       throw new LauncherException(
-          "A later release wrote the data in %s. Nothing was changed: start that release, or restore a backup from before it in a new directory."
+          "A newer release wrote the data in %s. Nothing was changed. Start that release, or restore an earlier backup into a new directory."
               .formatted(where));
     }
   }
 
   /**
-   * It would see no server. One password that opens is enough, or one that stands elsewhere: what
-   * is left under a key of long ago keeps nobody from watching the rest.
-   */
+ * Rejects a key with which no node could be monitored. One usable password is enough, so that a few passwords under an old key do not prevent startup.
+ */
   static void refuseOtherKey(DataSource control, Sealer sealer) throws SQLException {
     boolean any = false;
     try (Connection connection = control.getConnection();
@@ -153,7 +163,7 @@ public final class Start {
     }
     if (any) {
       throw new LauncherException(
-          "None of the passwords in the control database opens with this %s. Nothing was changed: give the key of the other observers, or the one from before. If it is lost, start with --%s on, and enter the passwords again."
+          "None of the passwords in the control database can be decrypted with this %s. Nothing was changed. Use the key of the other instances, or the previous key. If the key is lost, start with --%s on and enter the passwords again."
               .formatted(KEY, RotateKey.LEAVING));
     }
   }
@@ -175,7 +185,9 @@ public final class Start {
     return Path.of(arguments.option("data", otherwise)).toAbsolutePath().normalize();
   }
 
-  /** How the program runs there. */
+  /**
+ * Returns the server settings for a data directory.
+ */
   public static ProgramSettings settings(Path data, Environment environment) {
     return new ProgramSettings(
         environment.repository(),

@@ -13,18 +13,20 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.Platform;
 import org.failoverdashboard.embedded.RunAs;
 
-/** Directories that belong to one running process of ours at a time. */
+/**
+ * Creates and locks state directories, so that only one process uses each at a time.
+ */
 public final class StateDirectory {
-  /** Reachable as long as the process lives: a collected channel would give its lock away. */
+  /**
+ * Keeps the locks reachable, because garbage collection would release them.
+ */
   private static final List<FileLock> HELD = new CopyOnWriteArrayList<>();
 
   private StateDirectory() {}
 
   /**
-   * Where what runs for a while keeps its files: in the repository, or below the directory for
-   * temporary files when the servers run as a user who cannot enter the repository, or whoever runs
-   * it may not write there, as with an installed release.
-   */
+ * Returns a directory for temporary state. It is inside the repository unless that is read-only or the servers run as another user; then it is in the system's temporary directory.
+ */
   public static Path of(Path repository, String name) {
     Path place = repository.resolve(".failover").resolve(name);
     if (!RunAs.detect().isStranger() && Files.isWritable(repository)) {
@@ -35,9 +37,8 @@ public final class StateDirectory {
   }
 
   /**
-   * Takes the directory and removes what an earlier run left in it. The lock lies beside it, where
-   * that does not remove it.
-   */
+ * Locks and empties the directory. The lock file is outside it, so that it is not deleted.
+ */
   public static void takeEmpty(Path directory, String whatRuns) {
     take(directory, directory.resolveSibling(directory.getFileName() + ".lock"), whatRuns);
     try {
@@ -49,12 +50,9 @@ public final class StateDirectory {
   }
 
   /**
-   * Takes the directory as {@link #take(Path, String)} does, and leaves none behind where there was
-   * none and something keeps the program from starting: whoever upgrades moves the data there.
-   *
-   * @param requirements refuse what keeps it from starting. Who has the directory is told before
-   *     that, since it has the ports too
-   */
+ * Locks the directory like {@link #take(Path, String)}, but does not create it if a precondition fails, because an upgrade may need to move data to that path.
+ * @param requirements checks the preconditions. An existing directory is locked first, so that a running instance is not reported as a port conflict
+ */
   static void take(Path directory, String whatRuns, Runnable requirements) {
     boolean missing = !Files.exists(directory);
     if (missing) {
@@ -67,10 +65,9 @@ public final class StateDirectory {
   }
 
   /**
-   * Takes the directory for as long as this process lives, however it ends.
-   *
-   * @throws LauncherException when another process has it
-   */
+ * Locks the directory until this process exits.
+ * @throws LauncherException if another process holds the lock
+ */
   public static void take(Path directory, String whatRuns) {
     Platform.refuseRoot(directory);
     take(directory, directory.resolve("in-use.lock"), whatRuns);
@@ -83,25 +80,27 @@ public final class StateDirectory {
       if (held == null) {
         throw new LauncherException(
             whatRuns
-                + " already runs with "
+                + " is already running with "
                 + directory
-                + ": end it first (Ctrl-C in its window).");
+                + ". Stop it first (Ctrl-C in its terminal).");
       }
       HELD.add(held);
     } catch (IOException e) {
       String remedy =
           isOfAnother(lock)
-              ? "given to you: sudo chown -R %s %s"
-              : "made: sudo install -d -o %s -m 700 %s";
+              ? "change its owner: sudo chown -R %s %s"
+              : "create it: sudo install -d -o %s -m 700 %s";
       throw new LauncherException(
-          "Cannot use %s: %s. Name a directory of your own, or have it "
+          "Cannot use %s: %s. Specify a directory that you own, or "
                   .formatted(directory, Sentence.reason(e))
               + remedy.formatted(System.getProperty("user.name"), directory),
           e);
     }
   }
 
-  /** Earlier releases let root leave it in a directory of this user. */
+  /**
+ * Earlier releases could leave a root-owned lock file in this user's directory.
+ */
   private static boolean isOfAnother(Path lock) {
     return Files.exists(lock) && !Files.isWritable(lock);
   }

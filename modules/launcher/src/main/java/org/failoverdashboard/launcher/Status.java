@@ -8,7 +8,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/** {@code ./failover status}: asks the program's health, for which nobody needs to sign in. */
+/**
+ * Implements {@code ./failover status}, which prints the unauthenticated health endpoint.
+ */
 final class Status {
   private Status() {}
 
@@ -20,7 +22,7 @@ final class Status {
       environment.console().say(new JsonMapper().readTree(answer).toPrettyString());
     } catch (IOException e) {
       throw new LauncherException(
-          "Nothing answers at " + health + ". Start it with ./failover start or ./failover demo.",
+          "Cannot reach Failover Dashboard at " + health + ". Start it with ./failover start or ./failover demo.",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -17,8 +17,7 @@ import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./failover verify-history}: whether anything of what was recorded was changed, and whether
- * the inventory is what it tells.
+ * Implements {@code ./failover verify-history}, which verifies the event hash chains and compares the inventory with its events.
  */
 final class VerifyHistory {
   private static final int LOOKS = 5;
@@ -29,7 +28,7 @@ final class VerifyHistory {
   static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("data", "ends"));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("It is ./failover verify-history [--data DIR] [--ends ENDS].");
+      throw new LauncherException("Usage: ./failover verify-history [--data DIR] [--ends ENDS]");
     }
     ChainEnds known = parsed.options().containsKey("ends") ? ends(parsed.option("ends", "")) : null;
     Path data = Start.dataDirectory(parsed, environment);
@@ -43,8 +42,8 @@ final class VerifyHistory {
     return ChainEnds.parse(text)
         .orElseThrow(() ->
             new LauncherException(
-                "--ends wants what an earlier verify-history printed as its ends: a position, a"
-                    + " colon and 64 hexadecimal digits; not "
+                "--ends must be a checkpoint printed by verify-history (a position, a"
++ " colon and 64 hexadecimal digits), not "
                     + text));
   }
 
@@ -57,7 +56,7 @@ final class VerifyHistory {
             .formatted(now.events(), now.streams(), now.ends().position()));
     if (now.retired() > 0) {
       console.say(
-          "%,d events before those were let go by retention, as the stream \"retention\" tells"
+          "%,d earlier events were deleted by retention, as recorded in the stream \"retention\""
               .formatted(now.retired()));
     }
     Broken first = now.first();
@@ -66,34 +65,32 @@ final class VerifyHistory {
     }
     if (known != null) {
       compare(known, walk(control, known.position()));
-      console.say("The store ended at position " + known.position() + " as --ends says.");
+      console.say("The history up to position " + known.position() + " matches --ends.");
     }
     if (Flyway.configure().dataSource(control.dataSource()).load().info().pending().length > 0) {
       console.say(
-          "The tables are those of an earlier release: once this one was started, regions, clusters"
-              + " and nodes are compared with their events as well.");
+          "The inventory was not compared with its events because the schema is from an"
++ " earlier release. Start this release, then run the command again.");
     } else {
       Difference difference = proof(control, environment).first();
       if (difference != null) {
         throw new LauncherException(different(difference));
       }
-      console.say("Regions, clusters and nodes are what their events say.");
+      console.say("Regions, clusters and nodes match their events.");
     }
-    console.say("Every hash chain holds. Its ends, to keep elsewhere:\n" + now.ends());
+    console.say("Every hash chain is intact. Store this checkpoint elsewhere for use with --ends:\n" + now.ends());
   }
 
   private static String different(Difference first) {
     return """
-    The inventory is not what its events say: its tables were changed past the program, or by a
-    version of it that did not tell everything. The first difference:
-      %s
-      is %s
-      and was told to be %s\
+    The inventory does not match its events. Its tables were changed directly, or by
+    a version that did not record every change. The first difference:
+      %s is %s but was recorded as %s\
     """
         .formatted(
             first.path(),
-            Objects.requireNonNullElse(first.stored(), "not there"),
-            Objects.requireNonNullElse(first.told(), "not there"));
+            Objects.requireNonNullElse(first.stored(), "absent"),
+            Objects.requireNonNullElse(first.told(), "absent"));
   }
 
   private static String broken(ChainReport report, Broken first) {
@@ -101,7 +98,7 @@ final class VerifyHistory {
     The history was changed. The first broken event:
       position %d, stream %s, version %d
       %s
-    Streams with a broken event: %d of %d. Each is sound before its broken event; nothing after it is proven.\
+    Streams with a broken event: %d of %d. Each is intact before its broken event; nothing after it is verified.\
     """
         .formatted(
             first.position(),
@@ -116,8 +113,8 @@ final class VerifyHistory {
     if (then.unknownEnds() > 0) {
       throw new LauncherException(
           """
-          Every chain holds, and --ends is too old to be compared with: of %,d streams retention has let go of the
-          events with which they ended at position %d. Use ends that were printed since.\
+          Every chain is intact, but --ends is too old to compare. For %,d streams, retention
+          has deleted the last event up to position %d. Use a newer checkpoint.\
           """
               .formatted(then.unknownEnds(), known.position()));
     }
@@ -125,8 +122,9 @@ final class VerifyHistory {
     if (!known.equals(found)) {
       throw new LauncherException(
           """
-          The history was changed: every chain holds by itself, but at position %d the store ended otherwise than
-          --ends says. Events at the end of a stream are gone, or a whole stream was written anew.
+          The history was changed: every chain is intact, but the checkpoint at position %d
+          does not match --ends. Events were removed from the end of a stream, or a whole
+          stream was rewritten.
             known %s
             found %s\
           """
@@ -142,7 +140,9 @@ final class VerifyHistory {
     }
   }
 
-  /** What a failover changed is told a moment later, so a difference counts when it lasts. */
+  /**
+ * Retries on a difference, because a failover records its event just after its change.
+ */
   private static InventoryProof proof(ControlServer control, Environment environment) {
     try {
       InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());

@@ -1,4 +1,4 @@
 /**
- * What {@code ./failover} runs: the demo, the program for real use, and what its owner does to it.
+ * Implements the {@code ./failover} command-line interface.
  */
 package org.failoverdashboard.launcher;

@@ -64,7 +64,7 @@ final class ReleaseIT {
       List.of("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
 
   /** What it says last when it has started. */
-  static final String READY = "Its data";
+  static final String READY = "Data and generated secrets";
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final int port = PortAllocator.shared().next();
@@ -170,9 +170,9 @@ final class ReleaseIT {
       assertThat(said(new ProcessBuilder("curl", "-sk", console))).contains("j_password");
       assertThat(
               said("add", own.address().toString(), "--user", "postgres", "--region", "eu-west-1"))
-          .contains("is watched");
+          .contains("is monitored");
       assertThat(said("backup", directory.resolve("now.backup").toString())).contains("restored");
-      assertThat(said("verify-history")).contains("Every hash chain holds");
+      assertThat(said("verify-history")).contains("Every hash chain is intact");
       assertThat(PortAllocator.isFree(tlsPort)).isFalse();
       assertThat(directory.resolve("data/liberty/liberty.log")).content().contains(" I CWWKO0219I");
       List<Integer> answers = new ArrayList<>();
@@ -220,7 +220,7 @@ final class ReleaseIT {
   void aKilledPrimaryOfTheDemoIsReplaced() throws Exception {
     Process demo = start("demo").start();
     try {
-      await(demo, "Ctrl-C ends the demo");
+      await(demo, "Ctrl-C stops the demo");
       String killed = primaryOfOrders();
 
       said("lab", "kill", "orders", killed);

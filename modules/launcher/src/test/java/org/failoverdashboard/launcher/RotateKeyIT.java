@@ -227,7 +227,7 @@ class RotateKeyIT {
 
     assertThatThrownBy(this::reseal)
         .isInstanceOf(MissingSecretException.class)
-        .hasMessageContaining("keys of tokens")
+        .hasMessageContaining("token signing keys")
         .hasMessageContaining(PAIR.toString())
         .hasMessageContaining("Nothing was changed");
     assertThat(openedUpstream(OLD)).isEqualTo("of the upstream");
@@ -241,7 +241,7 @@ class RotateKeyIT {
 
     assertThatThrownBy(this::reseal)
         .hasMessageContaining(
-            "orders/orders-eu (passwords of nodes), orders/orders-eu (upstreams of standbys), chat (addresses of alerts).");
+            "orders/orders-eu (node passwords), orders/orders-eu (standby connection strings), chat (notification channel addresses).");
   }
 
   @Test
@@ -251,7 +251,7 @@ class RotateKeyIT {
     Resealed done = SecretTools.reseal(control, NEW, OLD, true);
 
     assertThat(done.anew().values()).containsExactly(1, 1, 1, 1, 0, 1, 1);
-    assertThat(done.left()).containsExactly(PAIR + " (keys of tokens)");
+    assertThat(done.left()).containsExactly(PAIR + " (token signing keys)");
     assertThat(openedUpstream(NEW)).isEqualTo("of the upstream");
     assertThat(read("select sealed_pair from signing_key")).containsExactly(1, 2, 3);
   }
@@ -295,7 +295,7 @@ class RotateKeyIT {
       holding.execute("lock table signing_key in row exclusive mode");
       assertThatThrownBy(() -> command(keys(NEW, OLD)))
           .isInstanceOf(LauncherException.class)
-          .hasMessageContaining("Nothing was changed, run it again")
+          .hasMessageContaining("nothing was changed. Run it again")
           .hasMessageContaining("lock timeout");
     }
     assertThat(opened(OLD)).isEqualTo(ALL);
@@ -322,7 +322,7 @@ class RotateKeyIT {
         .hasMessageContaining("the same key");
     assertThatThrownBy(() -> command(keys(NEW, "")))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("the one before as FAILOVER_SECRET_KEY_PREVIOUS");
+        .hasMessageContaining("the old key in FAILOVER_SECRET_KEY_PREVIOUS");
     assertThat(opened(OLD)).isEqualTo(ALL);
   }
 

@@ -44,7 +44,7 @@ final class SentenceTest {
 
   @Test
   void saysMoreOfAFileThanItsName() {
-    assertThat(Sentence.reason(new AccessDeniedException("/data"))).contains("no right to write");
-    assertThat(Sentence.reason(new FileAlreadyExistsException("/data"))).contains("no directory");
+    assertThat(Sentence.reason(new AccessDeniedException("/data"))).contains("not have permission to write");
+    assertThat(Sentence.reason(new FileAlreadyExistsException("/data"))).contains("not a directory");
   }
 }

@@ -12,13 +12,13 @@ final class ServeTest {
   void whatSeveralObserversShareIsNeverMadeUp() {
     Map<String, String> given = new HashMap<>();
 
-    refuses(given, "Say by FAILOVER_DB_HOST where the control database is");
+    refuses(given, "Set FAILOVER_DB_HOST to the host of the control database");
     given.put("FAILOVER_DB_HOST", "control");
-    refuses(given, "Say by FAILOVER_REDIS_URL where Redis is");
+    refuses(given, "Set FAILOVER_REDIS_URL to the Redis URL");
     given.put("FAILOVER_REDIS_URL", "redis://redis");
-    refuses(given, "Say by FAILOVER_SECRET_KEY the key of all observers");
+    refuses(given, "Set FAILOVER_SECRET_KEY to the key that all instances share");
     given.put("FAILOVER_SECRET_KEY", "short");
-    refuses(given, "FAILOVER_SECRET_KEY has to be 32 bytes in Base64");
+    refuses(given, "FAILOVER_SECRET_KEY must be 32 bytes in Base64");
   }
 
   private static void refuses(Map<String, String> given, String sentence) {

@@ -71,7 +71,7 @@ final class SettingsTest {
     Files.writeString(file, "<server><variable name=\"failover.htp.port\" value=\"1\"/></server>");
     assertThatThrownBy(() -> configured("", Map.of()))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("server.xml: there is no setting failover.htp.port");
+        .hasMessageContaining("server.xml: unknown setting failover.htp.port");
 
     Files.writeString(file, "<server>\n<variable\n</server>");
     assertThatThrownBy(() -> configured("", Map.of()))
@@ -88,7 +88,7 @@ final class SettingsTest {
     assertThatThrownBy(() ->
             configured(
                 "FAILOVER_DB_PASSWORD_FILE=" + secret, Map.of("FAILOVER_DB_PASSWORD", "other")))
-        .hasMessageContaining("FAILOVER_DB_PASSWORD and FAILOVER_DB_PASSWORD_FILE are both given");
+        .hasMessageContaining("FAILOVER_DB_PASSWORD and FAILOVER_DB_PASSWORD_FILE are both set");
     assertThatThrownBy(() -> configured("FAILOVER_SECRET_KEY_FILE=/nowhere", Map.of()))
         .hasMessageContaining("/nowhere cannot be read")
         .hasMessageContaining("FAILOVER_SECRET_KEY_FILE");
@@ -98,9 +98,9 @@ final class SettingsTest {
   void aLineThatNothingReadsIsRefusedWithItsPlace() {
     assertThatThrownBy(() -> configured("\nFAILOVER_HTP_PORT=8080", Map.of()))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("failover.conf, line 2: there is no setting FAILOVER_HTP_PORT");
+        .hasMessageContaining("failover.conf, line 2: unknown setting FAILOVER_HTP_PORT");
     assertThatThrownBy(() -> configured("FAILOVER_HTTP_PORT 8080", Map.of()))
-        .hasMessageContaining("line 1: a line is NAME=VALUE");
+        .hasMessageContaining("line 1: expected NAME=VALUE");
   }
 
   @Test
@@ -113,10 +113,8 @@ final class SettingsTest {
     assertThatCode(() -> Settings.check(all)).doesNotThrowAnyException();
     assertThat(Settings.unread(all))
         .containsExactly(
-            "There is no setting FAILOVER_NODE_TLS, so nothing reads it."
-                + " The nearest one is FAILOVER_NODES_TLS.",
-            "There is no setting FAILOVER_OIDC_GROUP_CLAIM, so nothing reads it."
-                + " The nearest one is FAILOVER_OIDC_GROUPS_CLAIM.");
+            "Unknown setting FAILOVER_NODE_TLS is ignored. The closest match is FAILOVER_NODES_TLS.",
+            "Unknown setting FAILOVER_OIDC_GROUP_CLAIM is ignored. The closest match is FAILOVER_OIDC_GROUPS_CLAIM.");
     assertThat(TestEnvironment.with(all).ofProgram().get("FAILOVER_UNREAD_SETTINGS"))
         .contains("FAILOVER_NODE_TLS", "FAILOVER_OIDC_GROUP_CLAIM");
   }
@@ -178,7 +176,7 @@ final class SettingsTest {
   void aValueThatCannotBeRightIsRefused(String name, String value, String wanted) {
     assertThatThrownBy(() -> Settings.check(Map.of(name, value)))
         .isInstanceOf(LauncherException.class)
-        .hasMessageStartingWith(name + " has to be ")
+        .hasMessageStartingWith(name + " must be ")
         .hasMessageContaining(wanted);
   }
 
@@ -198,7 +196,7 @@ final class SettingsTest {
     Map<String, String> half = Map.of(given, home.toString(), other, "");
     assertThatCode(() -> Settings.check(half)).doesNotThrowAnyException();
     assertThat(Settings.unread(half))
-        .containsExactly(given + " is set without " + other + ", so nothing reads it.");
+        .containsExactly(given + " is ignored because " + other + " is not set.");
     assertThat(Settings.unread(Map.of(given, home.toString(), other, home.toString()))).isEmpty();
   }
 
@@ -209,7 +207,7 @@ final class SettingsTest {
 
     assertThatThrownBy(() -> Settings.of(home, Map.of(), List.of(), false))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("failover.conf is not text in UTF-8");
+        .hasMessageContaining("failover.conf is not valid UTF-8");
   }
 
   @Test

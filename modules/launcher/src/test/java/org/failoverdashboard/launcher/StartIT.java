@@ -76,7 +76,7 @@ final class StartIT {
         """);
     assertStartRefused()
         .hasMessageContainingAll(
-            "A later release wrote the data in 127.0.0.1", "start that release");
+            "A newer release wrote the data in 127.0.0.1", "Start that release");
   }
 
   @Test

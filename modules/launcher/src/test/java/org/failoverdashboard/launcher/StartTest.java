@@ -22,7 +22,7 @@ class StartTest {
 
     assertThatThrownBy(() -> Start.run(List.of("/srv/failover"), environment))
         .isInstanceOf(LauncherException.class)
-        .hasMessage("It is ./failover start [--data DIR] [--leave-unreadable on].");
+        .hasMessage("Usage: ./failover start [--data DIR] [--leave-unreadable on]");
   }
 
   /**

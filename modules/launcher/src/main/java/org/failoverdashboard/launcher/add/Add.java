@@ -23,19 +23,20 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Start;
 
 /**
- * Asks the running program to find the servers of a cluster and to watch them, and says what stands
- * in the way of a failover. Run again it finds the cluster there and says what is left.
+ * Implements {@code ./failover add}, which discovers and registers a cluster and reports its failover readiness. For a registered cluster, it applies the options and reports again.
  */
 public final class Add {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String ADMIN_PASSWORD = "FAILOVER_ADMIN_PASSWORD";
   private static final String CLUSTERS = "/api/v1/clusters";
   private static final String USAGE =
-      "It is ./failover add HOST[:PORT], with the password of the database user in PGPASSWORD or in"
-          + " the file that --password-file names. ./failover help lists the options.";
+      "Usage: ./failover add HOST[:PORT]. Provide the database password in PGPASSWORD"
++ " or with --password-file. Run ./failover help to list the options.";
 
   private static final String LOSE_NOTHING = "lose-nothing";
   private static final String MAX_LOSS = "max-loss-bytes";
+  private static final String PROFILE = "profile";
+  private static final List<String> PROFILES = List.of("balanced", "fastest");
 
   private static final Set<String> OPTIONS =
       Set.of(
@@ -49,14 +50,19 @@ public final class Add {
           "addresses",
           LOSE_NOTHING,
           MAX_LOSS,
+          PROFILE,
           "automatic",
           "incomplete");
 
-  /** Of a cluster that is watched these are changed in the inventory. */
+  /**
+ * Options that apply only to a new cluster.
+ */
   private static final List<String> FOR_NEW_ONES =
       List.of("name", "region", "addresses", "user", "database", "password-file");
 
-  /** A server that is new has to answer first. */
+  /**
+ * How long to wait for a readiness result.
+ */
   private static final Duration LOOKED_AT = Duration.ofSeconds(90);
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -66,7 +72,7 @@ public final class Add {
   private final Console console;
   private final Target target;
 
-  // Read before anything is written: a slip of the keyboard leaves nothing half done.
+  // Parsed before any change, so that a typo leaves nothing half done.
   private final boolean losesNothing;
   private final boolean incomplete;
   private final Map<String, String> regions;
@@ -88,7 +94,10 @@ public final class Add {
     this.program = ProgramClient.of(environment.http(), adminPassword());
   }
 
-  /** Ends with a sentence where nothing could be added. */
+  /**
+ * Runs the command.
+ * @throws LauncherException if the cluster cannot be added
+ */
   public static void run(List<String> given, Environment environment) {
     Arguments arguments = Arguments.parse(given, OPTIONS);
     if (arguments.words().size() != 1) {
@@ -111,7 +120,7 @@ public final class Add {
     JsonNode readiness = asked(cluster);
     if (losesNothing) {
       console.make(
-          "Having its commits wait for a standby",
+          "Enabling synchronous replication",
           () -> required(program.send("POST", losingNothing(cluster), "{}")));
       change(cluster + "/policy", policy);
       readiness = asked(cluster);
@@ -120,14 +129,16 @@ public final class Add {
     console.say(AddOutput.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
   }
 
-  /** Of a cluster that was just added not everything is known. */
+  /**
+ * Ignores errors, because a newly added cluster may have no data yet.
+ */
   private JsonNode known(String cluster, String what) {
     return program.send("GET", CLUSTERS + "/" + cluster + "/" + what, "").body();
   }
 
   private JsonNode asked(String cluster) {
     return console.make(
-        "Asking its servers for all that a failover needs", () -> readiness(cluster));
+        "Checking failover readiness", () -> readiness(cluster));
   }
 
   private static String losingNothing(String cluster) {
@@ -139,19 +150,21 @@ public final class Add {
     Path data = Start.dataDirectory(arguments, environment);
     if (given == null && !ProgramSecrets.areIn(data)) {
       throw new LauncherException(
-          ("No program was started with its data in %s. Name the directory with --data, or give the"
-                  + " password of admin as %s.")
+          ("No Failover Dashboard data was found in %s. Specify the directory with"
++ " --data, or set the admin password in %s.")
               .formatted(data, ADMIN_PASSWORD));
     }
     return given == null ? ProgramSecrets.in(data).adminPassword() : given;
   }
 
-  /** The cluster that has this server already. */
+  /**
+ * Returns the registered cluster that contains this server.
+ */
   private Optional<String> clusterOf(Target server) {
     Answer all = program.send("GET", "/api/v1/inventory", "");
     if (all.status() == 401) {
       throw new LauncherException(
-          "The program does not take this password of admin. Give today's as "
+          "Failover Dashboard rejected the admin password. Set the current password in "
               + ADMIN_PASSWORD
               + ".");
     }
@@ -164,12 +177,12 @@ public final class Add {
   }
 
   private String again(String cluster) {
-    console.say(target + " is in the cluster " + cluster + " already.");
+    console.say(target + " is already in cluster " + cluster + ".");
     List<String> ignored =
         FOR_NEW_ONES.stream().filter(arguments.options()::containsKey).map("--"::concat).toList();
     if (!ignored.isEmpty()) {
       console.say(
-          "Only a new cluster takes %s: change this one under Inventory, %s."
+          "Ignored for an existing cluster: %s. Edit the cluster under Inventory > %s."
               .formatted(String.join(", ", ignored), cluster));
     }
     regions.forEach((node, region) ->
@@ -180,7 +193,7 @@ public final class Add {
       console.say(
           AddOutput.givenBack(
               console.make(
-                  "Giving back what was there before its commits waited for a standby",
+                  "Restoring the previous replication settings",
                   () -> required(program.send("DELETE", losingNothing(cluster), "")))));
     }
     if (!losesNothing) {
@@ -189,7 +202,9 @@ public final class Add {
     return cluster;
   }
 
-  /** The rest of it stays. */
+  /**
+ * Updates the given fields of a resource and keeps the others.
+ */
   private void change(String what, ObjectNode wanted) {
     String path = CLUSTERS + "/" + what;
     Answer known = program.send("GET", path, "");
@@ -211,7 +226,7 @@ public final class Add {
     asked.set("addresses", JSON.valueToTree(addresses));
     Answer answer =
         console.make(
-            "Looking for the servers of its cluster",
+            "Discovering the cluster's servers",
             () -> program.send("POST", CLUSTERS + "/discover", asked.toString()));
     if (answer.status() != 200) {
       throw new LauncherException(AddOutput.refused(answer.body()) + "\n\n" + admission());
@@ -221,20 +236,23 @@ public final class Add {
     found.path("cluster").path("nodes").valueStream().map(Target::at).forEach(this::refuseKnown);
     if (!found.path("complete").asBoolean() && !incomplete) {
       throw new LauncherException(
-          "Nothing was added, since a server is missing, or could not be seen. Mend that and run"
-              + " this again, or add the others alone with --incomplete on.\n\n"
+          "Nothing was added because a server is missing or unreachable. Fix the"
++ " problem and run the command again, or use --incomplete on to add only the"
++ " servers that were found.\n\n"
               + admission());
     }
     required(program.send("POST", CLUSTERS, cluster(found, password)));
     return found.path("cluster").path("name").asText();
   }
 
-  /** A server built later, or one that goes by another address here. */
+  /**
+ * Detects a new server, or another address, of a cluster that is already registered.
+ */
   private void refuseKnown(Target server) {
     clusterOf(server)
         .ifPresent(cluster -> {
           throw new LauncherException(
-              "%1$s belongs to the cluster %2$s, which is watched already: ./failover add %3$s goes on with it, and a new server is added under Inventory, %2$s, Add a node."
+              "%1$s belongs to the cluster %2$s, which is already monitored. To configure it, run ./failover add %3$s. To add a server, use Inventory > %2$s > Add a node."
                   .formatted(target, cluster, server));
         });
   }
@@ -249,16 +267,25 @@ public final class Add {
     return cluster.toString();
   }
 
-  /** What somebody asks for; a new cluster is watched only, unless they say otherwise. */
+  /**
+ * Returns the policy fields that the options set.
+ */
   private static ObjectNode policy(Arguments arguments, boolean losesNothing) {
     ObjectNode policy = JSON.createObjectNode();
     if (arguments.options().containsKey("automatic")) {
       policy.put("automatic_failover", arguments.isOn("automatic", false));
     }
+    String profile = arguments.options().get(PROFILE);
+    if (profile != null) {
+      if (!PROFILES.contains(profile)) {
+        throw new LauncherException("--profile must be " + String.join(" or ", PROFILES) + ", not " + profile);
+      }
+      policy.put(PROFILE, profile);
+    }
     String loss = arguments.options().get(MAX_LOSS);
     if (loss != null && losesNothing) {
       throw new LauncherException(
-          "Choose one: --lose-nothing on, or --max-loss-bytes for what may go.");
+          "--lose-nothing on and --max-loss-bytes cannot be combined. Choose one.");
     }
     if (loss != null) {
       policy.put("max_loss_bytes", bytes(loss));
@@ -273,7 +300,9 @@ public final class Add {
     return Long.parseLong(text);
   }
 
-  /** The only one that there is, unless one was named. */
+  /**
+ * Returns the region from the options, or the only existing region.
+ */
   private Optional<String> region() {
     String given = arguments.options().get("region");
     List<String> all =
@@ -284,9 +313,10 @@ public final class Add {
             : List.of(given);
     if (all.size() != 1 && regions.isEmpty()) {
       throw new LauncherException(
-          "Say where its servers stand with --region CODE, such as eu-central-1. Codes of the large"
-              + " clouds are known; another place is declared under Inventory, New region."
-              + (all.isEmpty() ? "" : " There are: " + String.join(", ", all)));
+          "Specify the servers' region with --region CODE, such as eu-central-1. Region"
++ " codes of the major clouds are built in. Create others under Inventory > New"
++ " region."
+              + (all.isEmpty() ? "" : " Existing regions: " + String.join(", ", all)));
     }
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
   }
@@ -299,7 +329,9 @@ public final class Add {
     return arguments.option("database", "postgres");
   }
 
-  /** What a superuser runs, and what pg_hba.conf needs. */
+  /**
+ * Returns the setup instructions for the database role and pg_hba.conf.
+ */
   private String admission() {
     Map<String, String> asked =
         Map.of(
@@ -317,7 +349,9 @@ public final class Add {
     return AddOutput.admission(required(program.send("GET", "/api/v1/admission" + query, "")));
   }
 
-  /** Of a look that began after the last change. */
+  /**
+ * Waits for a readiness check that started after the last change.
+ */
   private JsonNode readiness(String cluster) {
     String path = CLUSTERS + "/" + cluster + "/readiness";
     long limit = environment.time().nanoTime() + LOOKED_AT.toNanos();

@@ -10,7 +10,9 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
-/** What the program answers, as somebody at a terminal reads and copies it. */
+/**
+ * Formats API responses as terminal output for {@code ./failover add}.
+ */
 final class AddOutput {
   private static final String SWITCHED_OFF = "automatic-failover-off";
   private static final String LOSS = "loss-not-allowed";
@@ -40,7 +42,9 @@ final class AddOutput {
         .collect(Collectors.joining("\n"));
   }
 
-  /** A problem document in sentences. */
+  /**
+ * Formats a problem details document.
+ */
   static String refused(JsonNode problem) {
     String errors =
         problem
@@ -59,46 +63,51 @@ final class AddOutput {
             .valueStream()
             .map(change -> "- " + change.asText())
             .collect(Collectors.joining("\n"));
-    return changes.isEmpty() ? "There was nothing to give back." : changes;
+    return changes.isEmpty() ? "There were no settings to restore." : changes;
   }
 
   static String admission(JsonNode admission) {
     return """
-    What its servers need, once. As a superuser in psql on the primary:
+    One-time server setup. Run this in psql on the primary, as a superuser:
 
     %s
-    At a shell of every server, as the user postgres; it adds a line to pg_hba.conf for this machine, and reloads
-    (host in place of hostssl where a server has no TLS):
+    Run this in a shell on every server, as the user postgres. It adds this machine to
+    pg_hba.conf and reloads. Use host instead of hostssl on a server without TLS:
 
       %s\
     """
         .formatted(admission.path("sql").asText().indent(2), admission.path("command").asText());
   }
 
-  /** Its servers are not asked then what a failover would need. */
+  /**
+ * Reports a failed primary, in which case readiness is not checked.
+ */
   static Optional<String> lost(String cluster, JsonNode status) {
     JsonNode diagnosis = status.path("diagnosis");
     return LOST.contains(diagnosis.path("kind").asText())
         ? Optional.of(
-            "%s has lost its primary: %s. Its page says what is done about it, and what you can do."
+            "%s has lost its primary: %s. See the cluster page for the failover status and your options."
                 .formatted(cluster, diagnosis.path("evidence").asText()))
         : Optional.empty();
   }
 
   /**
-   * @param explained what would be done if the primary were lost now
-   */
+ * @param explained the decision that a primary failure would cause now
+ */
   static String of(String cluster, JsonNode readiness, JsonNode explained, Target target) {
     if (readiness.path("ready").isNull()) {
       return cluster
-          + " is watched, and its servers were not asked yet. Run this again in a minute.";
+          + " is monitored, but its readiness has not been checked yet. Run this again in"
++ " a minute.";
     }
     Stream<String> findings = readiness.path("findings").valueStream().map(AddOutput::finding);
     return Stream.concat(findings, Stream.of(conclusion(cluster, readiness, explained, target)))
         .collect(Collectors.joining("\n\n"));
   }
 
-  /** Its part of what the README shows. */
+  /**
+ * Returns the cluster's server lines for an HAProxy configuration.
+ */
   static String haproxy(JsonNode cluster) {
     String name = cluster.path("name").asText();
     return cluster
@@ -113,7 +122,7 @@ final class AddOutput {
                     name))
         .collect(
             Collectors.joining(
-                "", "\nHAProxy leads clients to its primary by these lines:\n\n", ""));
+                "", "\nUse these HAProxy lines to route clients to the primary:\n\n", ""));
   }
 
   private static String conclusion(
@@ -130,22 +139,22 @@ final class AddOutput {
             .toList();
     if (forbidding.isEmpty()) {
       return cluster
-          + " would be failed over, and no write be confirmed then. See to what holds them up"
-          + " above.";
+          + " would fail over, but commits would then block. Fix the problems listed above.";
     }
     return forbidding.equals(List.of(SWITCHED_OFF))
         ? cluster
-            + " is watched, and could be failed over once automatic failover is switched on:"
-            + " ./failover add "
+            + " is monitored. To enable automatic failover, run: ./failover add "
             + target
             + " --automatic on"
         : cluster
-            + " is watched, and nobody would be promoted by itself. See to what forbids it above,"
-            + " then run this again."
+            + " is monitored, but would not fail over automatically. Fix the blocking"
++ " problems listed above, then run this again."
             + (forbidding.contains(LOSS) ? choice(target) : "");
   }
 
-  /** A cool-down or the storm brake is no finding: it passes. */
+  /**
+ * Reports temporary blocks, such as a cooldown or the circuit breaker, which are not findings.
+ */
   private static String whenReady(JsonNode explained) {
     JsonNode decision = explained.path("decision");
     if (!decision.path("outcome").asText().equals(Outcome.REFUSE.name())) {
@@ -153,17 +162,17 @@ final class AddOutput {
     }
     long seconds = (explained.path("acts_in_ms").asLong() + 999) / 1000;
     return seconds > 0
-        ? " is ready, and could be failed over in %d s: %s."
+        ? " is ready, but failover is delayed for %d s: %s."
             .formatted(seconds, decision.path("reason").asText())
-        : " is ready, and would not be failed over now: %s."
+        : " is ready, but failover is currently blocked: %s."
             .formatted(decision.path("reason").asText());
   }
 
   private static String choice(Target target) {
     return """
-     One choice is yours:
-      ./failover add %1$s --lose-nothing on              has commits wait for a standby, on every server
-      ./failover add %1$s --max-loss-bytes 16777216      lets up to 16 MiB go, and no commit waits\
+     Choose a data loss policy:
+      ./failover add %1$s --lose-nothing on              enables synchronous replication on every server
+      ./failover add %1$s --max-loss-bytes 16777216      allows a loss of up to 16 MiB; commits do not wait\
     """
         .formatted(target);
   }

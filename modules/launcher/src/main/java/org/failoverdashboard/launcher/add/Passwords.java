@@ -8,7 +8,9 @@ import org.failoverdashboard.launcher.Arguments;
 import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 
-/** The database user's password. Never an argument: everybody on the machine reads those. */
+/**
+ * Reads the database password from a file, the environment or a prompt. It is never an argument, because other local users can see arguments.
+ */
 final class Passwords {
   private static final String VARIABLE = "PGPASSWORD";
   private static final String STANDARD_INPUT = "-";
@@ -31,9 +33,9 @@ final class Passwords {
             : null;
     if (typed == null) {
       throw new LauncherException(
-          "The password of the database user is missing. Put it into "
+          "The password of the database user is missing. Set "
               + VARIABLE
-              + ", or into a file that --password-file names; - stands for standard input.");
+              + ", or use --password-file FILE (- for standard input).");
     }
     return new String(typed);
   }
@@ -52,7 +54,7 @@ final class Passwords {
       return password;
     } catch (IOException e) {
       throw new LauncherException(
-          "The password cannot be read from " + file + ": is it there, and may you read it?", e);
+          "The password cannot be read from " + file + ". Check that the file exists and is readable.", e);
     }
   }
 }

@@ -3,7 +3,9 @@ package org.failoverdashboard.launcher.add;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.launcher.LauncherException;
 
-/** The server that somebody named. */
+/**
+ * The host and port of a PostgreSQL server, as given on the command line.
+ */
 record Target(String host, int port) {
   private static final int POSTGRESQL = 5432;
 
@@ -12,19 +14,23 @@ record Target(String host, int port) {
     String port = text.substring(colon + 1);
     if (colon == 0 || (colon > 0 && !port.matches("[0-9]{1,5}"))) {
       throw new LauncherException(
-          text + " is no server: name HOST or HOST:PORT, such as db1.example.com:5432");
+          text + " is not a valid address. Use HOST or HOST:PORT, such as db1.example.com:5432");
     }
     return colon < 0
         ? new Target(text, POSTGRESQL)
         : new Target(text.substring(0, colon), Integer.parseInt(port));
   }
 
-  /** Where a node is reached. */
+  /**
+ * Returns the address of an inventory node.
+ */
   static Target at(JsonNode node) {
     return new Target(node.path("host").asText(), node.path("port").asInt(POSTGRESQL));
   }
 
-  /** Whether a node of the inventory is reached there. */
+  /**
+ * Whether an inventory node has this address.
+ */
   boolean isAt(JsonNode node) {
     Target other = at(node);
     return other.host.equalsIgnoreCase(host) && other.port == port;

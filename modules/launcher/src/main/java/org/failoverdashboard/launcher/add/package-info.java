@@ -1,2 +1,4 @@
-/** {@code ./failover add}: from a running server to a cluster that could be failed over. */
+/**
+ * Implements {@code ./failover add}, which discovers and registers a cluster.
+ */
 package org.failoverdashboard.launcher.add;

@@ -16,7 +16,9 @@ import java.util.zip.ZipFile;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.secrets.Sha256;
 
-/** A backup that somebody wants to restore. */
+/**
+ * Reads and verifies a backup file.
+ */
 final class Archive implements AutoCloseable {
   private final Path file;
   private final ZipFile zip;
@@ -29,8 +31,8 @@ final class Archive implements AutoCloseable {
   }
 
   /**
-   * @throws LauncherException when it cannot be read, is no backup, or a newer program's
-   */
+ * @throws LauncherException if the file is unreadable, not a backup, or from a newer version
+ */
   static Archive open(Path file) {
     if (!Files.isReadable(file)) {
       throw new LauncherException("There is no backup " + file + ", or it cannot be read.");
@@ -60,7 +62,7 @@ final class Archive implements AutoCloseable {
       int format = tree.path("format").asInt();
       if (format > Manifest.FORMAT) {
         throw new LauncherException(
-            "%s was written by a newer version of this program (format %d, known here up to %d). Nothing was changed. Restore it with that version, or a later one."
+            "%s was written by a newer version of Failover Dashboard (format %d; this version supports up to %d). Nothing was changed. Restore it with that version or a later one."
                 .formatted(file, format, Manifest.FORMAT));
       }
       return new JsonMapper().treeToValue(tree, Manifest.class);
@@ -72,17 +74,16 @@ final class Archive implements AutoCloseable {
   }
 
   /**
-   * Reads all of it and compares.
-   *
-   * @throws LauncherException when anything is missing or differs from what was written
-   */
+ * Verifies the checksum of every table.
+ * @throws LauncherException if a table is missing or corrupt
+ */
   void verify() {
     for (Manifest.Table table : manifest.tables()) {
       try (DigestInputStream in = new DigestInputStream(rows(table), Sha256.digest())) {
         in.transferTo(OutputStream.nullOutputStream());
         String found = HexFormat.of().formatHex(((MessageDigest) in.getMessageDigest()).digest());
         if (!found.equals(table.sha256())) {
-          throw damaged(file, "the rows of table " + table.name() + " are not what was written");
+          throw damaged(file, "the rows of table " + table.name() + " do not match their checksum");
         }
       } catch (IOException e) {
         throw damaged(file, "table " + table.name() + ": " + e.getMessage());
@@ -90,7 +91,9 @@ final class Archive implements AutoCloseable {
     }
   }
 
-  /** A table's rows as {@code COPY} takes them. */
+  /**
+ * Returns a table's rows in {@code COPY} text format.
+ */
   InputStream rows(Manifest.Table table) throws IOException {
     ZipEntry entry = zip.getEntry(ArchiveWriter.TABLES + table.name());
     if (entry == null) {
@@ -101,7 +104,7 @@ final class Archive implements AutoCloseable {
 
   private static LauncherException damaged(Path file, String why) {
     return new LauncherException(
-        "%s is damaged, or no backup of this program: %s. Nothing was changed. Take an older backup."
+        "%s is damaged or is not a Failover Dashboard backup: %s. Nothing was changed. Use another backup."
             .formatted(file, why));
   }
 

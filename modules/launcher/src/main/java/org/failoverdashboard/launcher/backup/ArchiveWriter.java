@@ -25,8 +25,7 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.postgresql.PGConnection;
 
 /**
- * Writes a backup: a ZIP file with an entry a table and the manifest as its last one. It has its
- * name only once all of it is on the disk.
+ * Writes a backup as a ZIP file with one entry per table, followed by the manifest. The file gets its final name only after it is flushed to disk.
  */
 final class ArchiveWriter implements AutoCloseable {
   static final String MANIFEST = "manifest.json";
@@ -68,7 +67,9 @@ final class ArchiveWriter implements AutoCloseable {
         table, columns, rows, HexFormat.of().formatHex(digest.digest()), partitions);
   }
 
-  /** Ends the file and gives it its name. */
+  /**
+ * Writes the manifest, flushes the file and renames it.
+ */
   void finish(Manifest manifest) throws IOException {
     zip.putNextEntry(new ZipEntry(MANIFEST));
     zip.write(new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest));
@@ -93,7 +94,9 @@ final class ArchiveWriter implements AutoCloseable {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /** The end of a table is not the end of the file. */
+  /**
+ * Keeps the ZIP stream open when a table's stream is closed.
+ */
   private static final class Open extends FilterOutputStream {
     Open(OutputStream out) {
       super(out);

@@ -19,7 +19,7 @@ import org.failoverdashboard.launcher.Start;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./failover backup FILE}: the control database as one file, tried out before it is said.
+ * Implements {@code ./failover backup}, which writes the control database to a file and verifies it with a test restore.
  */
 public final class Backup {
   private Backup() {}
@@ -27,13 +27,13 @@ public final class Backup {
   public static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("data", "verify"));
     if (parsed.words().size() != 1) {
-      throw new LauncherException("It is ./failover backup FILE [--data DIR] [--verify on|off].");
+      throw new LauncherException("Usage: ./failover backup FILE [--data DIR] [--verify on|off]");
     }
     Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
     Path directory = file.getParent();
     if (Files.isDirectory(file) || directory == null || !Files.isWritable(directory)) {
       throw new LauncherException(
-          file + " cannot be written: name a file in a directory that exists.");
+          file + " cannot be written. Specify a file in an existing, writable directory.");
     }
     Path data = Start.dataDirectory(parsed, environment);
     Console console = environment.console();
@@ -60,14 +60,16 @@ public final class Backup {
     }
   }
 
-  /** An earlier backup of that name is good until this one is known to be. */
+  /**
+ * Replaces an earlier backup only after the new one is complete.
+ */
   private static void name(Path untried, Path file) {
     try {
       Files.move(
           untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new LauncherException(
-          "The backup is in " + untried + " and cannot be called " + file + ": " + e.getMessage(),
+          "The backup is in " + untried + " and cannot be renamed to " + file + ": " + e.getMessage(),
           e);
     }
   }
@@ -80,19 +82,19 @@ public final class Backup {
   }
 
   /**
-   * @param proof of what was restored; null when it was not tried out
-   */
+ * @param proof the result of the test restore; null if it was skipped
+ */
   static String told(Path file, Manifest manifest, @Nullable InventoryProof proof) {
     String chain =
         manifest.chainHolds()
-            ? "Every hash chain holds"
-            : "ITS HISTORY WAS CHANGED before the backup; ./failover verify-history names the first"
-                + " broken event";
+            ? "Every hash chain is intact"
+            : "THE HISTORY WAS CHANGED before the backup. Run ./failover verify-history"
++ " to find the first broken event";
     return """
-    %s holds %,d rows of %,d tables as of %s, among them %,d events%s.
-    %s. Its ends, to keep elsewhere:
+    %s contains %,d rows of %,d tables as of %s, including %,d events%s.
+    %s. Store this checkpoint elsewhere:
     %s%s
-    It does not hold the key that stored passwords are encrypted with: keep secrets.properties, or your own
+    The backup does not contain the encryption key for stored passwords. Keep secrets.properties, or your own
     FAILOVER_SECRET_KEY, in another place.\
     """
         .formatted(
@@ -102,26 +104,27 @@ public final class Backup {
             manifest.takenAt(),
             manifest.events(),
             proof != null
-                ? ", and was restored to a scratch database to prove it"
-                : "; it was NOT tried out",
+                ? ". It was restored to a scratch database for verification"
+                : ". It was NOT verified",
             chain,
             manifest.ends(),
             difference(proof));
   }
 
-  /** No reason to refuse it: a term is told some milliseconds after it is stored. */
+  /**
+ * Only a warning, because a new term's event is recorded just after the term is stored.
+ */
   private static String difference(@Nullable InventoryProof proof) {
     Difference first = proof == null ? null : proof.first();
     return first == null
         ? ""
         : """
 
-        ITS INVENTORY IS NOT WHAT ITS EVENTS SAY: %s is %s and was told to be %s. While a cluster fails over that is
-        so for a moment; ./failover verify-history tells whether it lasts.\
+        THE INVENTORY DOES NOT MATCH ITS EVENTS: %s is %s but was recorded as %s. This can happen briefly during a failover. Run ./failover verify-history to check again.\
         """
             .formatted(
                 first.path(),
-                Objects.requireNonNullElse(first.stored(), "not there"),
-                Objects.requireNonNullElse(first.told(), "not there"));
+                Objects.requireNonNullElse(first.stored(), "absent"),
+                Objects.requireNonNullElse(first.told(), "absent"));
   }
 }

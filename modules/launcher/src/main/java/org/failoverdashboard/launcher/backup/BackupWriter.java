@@ -13,7 +13,9 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Writes a control database into a file, all of it as of one moment, while it is in use. */
+/**
+ * Writes a consistent snapshot of a running control database to a backup file.
+ */
 final class BackupWriter {
   private final DataSource control;
 
@@ -22,8 +24,8 @@ final class BackupWriter {
   }
 
   /**
-   * @param now stands in the manifest
-   */
+ * @param now the timestamp for the manifest
+ */
   Manifest write(Path file, Instant now) throws SQLException, IOException {
     try (ArchiveWriter archive = new ArchiveWriter(file);
         Connection connection = control.getConnection()) {
@@ -34,7 +36,7 @@ final class BackupWriter {
         tables.add(
             archive.add(connection, table, catalog.columns(table), catalog.partitions(table)));
       }
-      // What is appended meanwhile has greater positions.
+      // Events appended after the snapshot have higher positions.
       ChainReport chain =
           StandaloneHistory.verify(
               control,
@@ -58,9 +60,8 @@ final class BackupWriter {
   }
 
   /**
-   * Everything as of one moment, in texts that mean the same whatever the server is set to. A
-   * pooler gives the next transaction another session: what is set belongs to this one alone.
-   */
+ * Starts a snapshot transaction with fixed output formats. The settings are transaction-local, so that they work through a connection pooler.
+ */
   static void beginSnapshot(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
     connection.setReadOnly(true);

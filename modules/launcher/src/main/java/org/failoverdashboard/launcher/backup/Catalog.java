@@ -10,9 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Which tables a control database has, asked over one connection. */
+/**
+ * Reads the tables, columns and partitions of a control database from its system catalog.
+ */
 final class Catalog {
-  /** Made anew by whoever restores. */
+  /**
+ * Excluded because a restore recreates it.
+ */
   private static final String MIGRATIONS = "flyway_schema_history";
 
   private final Connection connection;
@@ -21,7 +25,9 @@ final class Catalog {
     this.connection = connection;
   }
 
-  /** Partitions belong to their table. Each comes after those that it refers to. */
+  /**
+ * Returns the tables in foreign key order, without their partitions.
+ */
   List<String> tables() throws SQLException {
     Set<String> left =
         new TreeSet<>(
@@ -50,7 +56,9 @@ final class Catalog {
     return ordered;
   }
 
-  /** What is checked at the end of a transaction needs no order. */
+  /**
+ * Ignores deferred constraints, which do not affect the load order.
+ */
   private List<String> referredTo(String table) throws SQLException {
     return texts(
         """
@@ -60,7 +68,9 @@ final class Catalog {
         table);
   }
 
-  /** Those that hold what somebody wrote, in their order. */
+  /**
+ * Returns the non-generated columns in order.
+ */
   List<String> columns(String table) throws SQLException {
     return texts(
         """
@@ -77,7 +87,9 @@ final class Catalog {
         table);
   }
 
-  /** Columns that number their rows. */
+  /**
+ * Returns the identity columns.
+ */
   List<String> identities(String table) throws SQLException {
     return texts(
         """

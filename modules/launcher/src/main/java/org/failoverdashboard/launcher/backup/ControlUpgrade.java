@@ -12,17 +12,15 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Brings the embedded control database to the present major version of PostgreSQL: the earlier one
- * writes a backup, and the present one is filled with it.
+ * Upgrades the embedded control database to the current PostgreSQL major version by backup and restore.
  */
 public final class ControlUpgrade {
   private ControlUpgrade() {}
 
   /**
-   * Does nothing where the present version wrote it.
-   *
-   * @param cache where the release before unpacked its PostgreSQL
-   */
+ * Upgrades the database unless it is already current.
+ * @param cache holds the PostgreSQL binaries of the previous release
+ */
   public static void run(ProgramSettings settings, Environment environment, BinaryCache cache) {
     EarlierControl.find(settings, cache)
         .ifPresent(earlier ->
@@ -45,7 +43,7 @@ public final class ControlUpgrade {
       }
     } catch (SQLException | IOException e) {
       throw new LauncherException(
-          "The control database cannot be upgraded, and stays as it was: " + e.getMessage(), e);
+          "The control database upgrade failed and the database is unchanged: " + e.getMessage(), e);
     }
   }
 }

@@ -20,12 +20,18 @@ import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;
 import org.postgresql.PGConnection;
 
-/** Puts a backup into an empty database: all rows in one transaction, or none. */
+/**
+ * Loads a backup into an empty database in a single transaction.
+ */
 final class Loader {
-  /** Nobody may remove a row of it, and a new database holds none. */
+  /**
+ * Append-only, and already empty in a new database.
+ */
   private static final String EVENTS = "event";
 
-  /** What is done to the rows before anybody can see them. */
+  /**
+ * Modifies the restored rows before the transaction commits.
+ */
   @FunctionalInterface
   interface Amendment {
     void amend(Connection connection) throws SQLException;
@@ -42,11 +48,9 @@ final class Loader {
   }
 
   /**
-   * Makes the tables as they were when the backup was taken, fills them, and verifies the chain.
-   *
-   * @throws LauncherException when the target is not empty, the backup is a newer program's, or
-   *     what was restored is not what was backed up
-   */
+ * Creates the backup's schema version, loads the rows and verifies the hash chains.
+ * @throws LauncherException if the target is not empty, the backup is from a newer version, or verification fails
+ */
   void load(Amendment amendment) throws SQLException, IOException {
     requireEmpty();
     requireKnownVersion();
@@ -65,7 +69,7 @@ final class Loader {
       List<String> tables = new Catalog(connection).tables();
       if (!tables.isEmpty()) {
         throw new LauncherException(
-            "The database to restore into has tables already (%s, ...), and nothing is written over. Make a new database for it."
+            "The target database already has tables (%s, ...) and was not changed. Restore into an empty database."
                 .formatted(tables.getFirst()));
       }
     }
@@ -81,7 +85,7 @@ final class Loader {
             .orElse(MigrationVersion.EMPTY);
     if (wanted.compareTo(newest) > 0) {
       throw new LauncherException(
-          "The backup was taken by a newer version of this program: its tables are of version %s, known here up to %s. Nothing was changed. Restore it with that version, or a later one."
+          "The backup was taken by a newer version of Failover Dashboard (schema version %s; this version supports up to %s). Nothing was changed. Restore it with that version or a later one."
               .formatted(wanted, newest));
     }
   }
@@ -99,7 +103,9 @@ final class Loader {
     }
   }
 
-  /** Partitions are called after the day on which they begin. */
+  /**
+ * A partition's name ends with its start date.
+ */
   private static void makePartitions(Connection connection, Manifest.Table table)
       throws SQLException {
     for (String partition : table.partitions()) {
@@ -122,12 +128,14 @@ final class Loader {
       long copied = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
       if (copied != table.rows()) {
         throw new LauncherException(
-            "Table %s got %,d rows of %,d.".formatted(table.name(), copied, table.rows()));
+            "Row count mismatch in table %s: restored %,d of %,d.".formatted(table.name(), copied, table.rows()));
       }
     }
   }
 
-  /** The next row gets the number after the greatest. */
+  /**
+ * Advances identity sequences past the restored values.
+ */
   private static void numberOn(Connection connection, Manifest.Table table) throws SQLException {
     for (String column : new Catalog(connection).identities(table.name())) {
       Sql.execute(
@@ -142,7 +150,7 @@ final class Loader {
     if (found.holds() != manifest.chainHolds()
         || !found.ends().toString().equals(manifest.ends())) {
       throw new LauncherException(
-          "What was restored is not what was backed up: the history ends at %s, and the backup says %s."
+          "The restored history does not match the backup: its checkpoint is %s, expected %s."
               .formatted(found.ends(), manifest.ends()));
     }
   }

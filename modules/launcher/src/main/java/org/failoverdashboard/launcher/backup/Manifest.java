@@ -5,16 +5,15 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import java.util.List;
 
 /**
- * What a backup holds, so that a damaged or a foreign one is known before anything is written.
- *
- * @param format how the file is laid out; raised when an older program could not read it
+ * Describes the contents of a backup, so that it can be validated before a restore.
+ * @param format the file format version; incremented when older versions cannot read it
  * @param takenAt ISO-8601
- * @param schemaVersion of the last migration: the tables are made up to it, and no further
- * @param server the version of PostgreSQL that it was taken from
- * @param events how many events the store had
- * @param ends where every stream of the store ended, as verify-history prints it
- * @param chainHolds false when the history had been changed before
- * @param tables in an order in which each comes after those that it refers to
+ * @param schemaVersion the last applied migration
+ * @param server the PostgreSQL version of the source
+ * @param events the number of events
+ * @param ends the history checkpoint, as printed by verify-history
+ * @param chainHolds false if a hash chain was already broken
+ * @param tables in foreign key order
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record Manifest(
@@ -29,11 +28,10 @@ public record Manifest(
   static final int FORMAT = 1;
 
   /**
-   * A table as {@code COPY} writes it as text.
-   *
-   * @param sha256 over those bytes, in lower-case hexadecimal digits
-   * @param partitions names of its partitions; none when it has none
-   */
+ * Describes one table in {@code COPY} text format.
+ * @param sha256 the checksum of the data, in lower-case hexadecimal
+ * @param partitions the partition names, if any
+ */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   public record Table(
       String name, List<String> columns, long rows, String sha256, List<String> partitions) {}
@@ -42,7 +40,9 @@ public record Manifest(
     tables = List.copyOf(tables);
   }
 
-  /** Whether its tables had that column: what later releases added is made after the rows. */
+  /**
+ * Whether the backup has this column. Newer migrations run only after the rows are loaded.
+ */
   boolean has(String table, String column) {
     return tables.stream()
         .anyMatch(each -> each.name().equals(table) && each.columns().contains(column));

@@ -18,21 +18,23 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.flywaydb.core.Flyway;
 
-/** {@code ./failover restore FILE}: a control database as it was, with every cluster paused. */
+/**
+ * Implements {@code ./failover restore}, which restores a backup and pauses every cluster.
+ */
 public final class Restore {
   private Restore() {}
 
   public static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("data"));
     if (parsed.words().size() != 1) {
-      throw new LauncherException("It is ./failover restore FILE [--data DIR].");
+      throw new LauncherException("Usage: ./failover restore FILE [--data DIR]");
     }
     Path file = Path.of(parsed.words().getFirst()).toAbsolutePath().normalize();
     Path data = Start.dataDirectory(parsed, environment);
     Console console = environment.console();
     try (Archive archive = Archive.open(file)) {
-      console.step("Reading all of " + file, archive::verify);
-      StateDirectory.take(data, "The program");
+      console.step("Verifying " + file, archive::verify);
+      StateDirectory.take(data, "Failover Dashboard");
       ProgramSettings settings = Start.settings(data, environment);
       try (NewControlServer control = NewControlServer.open(settings, environment.time())) {
         console.step("Restoring", () -> restore(archive, control, environment));
@@ -46,7 +48,7 @@ public final class Restore {
       Ids ids = new UuidV7(environment.time(), new SecureRandom());
       RestorePause pause = new RestorePause(archive.manifest(), ids, environment.time());
       new Loader(archive, control.dataSource()).load(pause);
-      // What is told now is told as this program tells it.
+      // New events need the current schema.
       Flyway.configure().dataSource(control.dataSource()).load().migrate();
       pause.tell(control.dataSource());
       control.grantDailyWork();
@@ -58,9 +60,9 @@ public final class Restore {
 
   private static String told(Manifest manifest) {
     return """
-    Restored as of %s: %,d rows, among them %,d events, and the history is the one that was backed up.
-    Every cluster is paused, since its primary and its term may be older than the truth: look at each, then resume it.
-    Do not let the installation that the backup was taken from run beside this one.\
+    Restored as of %s: %,d rows, including %,d events. The history matches the backup.
+    Every cluster is paused because its primary and term may be out of date. Check each
+    cluster, then resume it. Do not run the original installation at the same time.\
     """
         .formatted(manifest.takenAt(), manifest.rows(), manifest.events());
   }

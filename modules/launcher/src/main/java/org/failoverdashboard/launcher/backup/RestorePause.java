@@ -18,14 +18,17 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What a backup says of terms and primaries may be older than the truth, so nothing is done by
- * itself on any cluster of a restored database until an operator resumes it.
+ * Pauses all automatic actions in a restored database, because its terms and primaries may be out of date. An operator must resume each cluster.
  */
 final class RestorePause implements Loader.Amendment {
-  /** Whoever restores stands at the machine. */
+  /**
+ * A restore runs locally, without a signed-in user.
+ */
   private static final Actor BY = Actor.person("./failover restore");
 
-  /** A pause that ends by itself would hand the cluster back unseen: it is replaced. */
+  /**
+ * Timed pauses are replaced, because they would resume a cluster without a review.
+ */
   private static final String END_PAUSES_FOR_A_TIME =
       """
       update cluster set paused = false, paused_until = null where paused_until is not null
@@ -40,14 +43,18 @@ final class RestorePause implements Loader.Amendment {
        where not paused returning name\
       """;
 
-  /** A pause does not hold up a failover whose promotion was intended: it may have taken place. */
+  /**
+ * A pause alone does not stop a failover that has recorded its intent to promote.
+ */
   private static final String END_FAILOVERS =
       """
       update failover set state = 'ABANDONED', ended_at = ?, reason = ? where state = 'RUNNING'
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /** Of one that became a failover, that says how it ended; one that ran out has ended so. */
+  /**
+ * Skips expired operations, and those whose failover records the outcome.
+ */
   private static final String END_ORDERS =
       """
       update operation set ended_at = ?, ended_as = 'ABANDONED', outcome = ?
@@ -56,10 +63,14 @@ final class RestorePause implements Loader.Amendment {
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /** A switchover to another cluster that has begun does not run out. */
+  /**
+ * A switchover to another cluster does not expire once it has started.
+ */
   private static final String BEGUN = "or successor is not null and step is not null";
 
-  /** One for a later hour would be carried out when that has come. */
+  /**
+ * Scheduled switchovers would otherwise run when they become due.
+ */
   private static final String END_APPOINTMENTS =
       """
       update appointment set ended_at = ?, ended_as = 'CALLED_OFF', outcome = ?
@@ -67,7 +78,9 @@ final class RestorePause implements Loader.Amendment {
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /** One that empties a region keeps that closed; whether it goes on is for people to say. */
+  /**
+ * A paused evacuation keeps its region closed. An operator decides whether to continue.
+ */
   private static final String HOLD_MOVES =
       "update region_move set held = true where ended_at is null and not held returning id::text";
 
@@ -83,18 +96,16 @@ final class RestorePause implements Loader.Amendment {
   }
 
   /**
-   * Pauses every cluster until people resume it, ends every failover and order that was under way
-   * or is set for later, and holds every move of a region; before anybody can see the rows. The
-   * tables are as old as the backup.
-   */
+ * Pauses all clusters and region moves, and abandons running and scheduled operations, before the restore commits. The schema is still that of the backup.
+ */
   @Override
   public void amend(Connection connection) throws SQLException {
-    // As fine as the database keeps it: the events say when each pause began.
+    // Uses the database's precision, so that the events match the rows.
     Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
     OffsetDateTime now = at.atOffset(ZoneOffset.UTC);
     String from = "restored from a backup of " + manifest.takenAt();
-    String old = from + ": term and primary may be old; resume it once they are checked";
-    String over = from + ": what was under way then is not carried on";
+    String old = from + ": the term and primary may be out of date; check them, then resume the cluster";
+    String over = from + ": unfinished operations are not resumed";
     events.clear();
     told(at, "system", "system.restored", from, Map.of("ends", manifest.ends()));
     if (manifest.has("cluster", "paused_until")) {
@@ -109,12 +120,14 @@ final class RestorePause implements Loader.Amendment {
     }
     if (manifest.has("region_move", "held")) {
       for (String move : update(connection, HOLD_MOVES)) {
-        told(at, "system", "fleet.region_move_changed", from + ": held", Map.of("move", move));
+        told(at, "system", "fleet.region_move_changed", from + ": paused", Map.of("move", move));
       }
     }
   }
 
-  /** Writes into the history what was done to the rows. */
+  /**
+ * Records the changes as history events.
+ */
   void tell(DataSource control) throws SQLException {
     new StandaloneHistory(control, "restore", time).append(events);
   }

@@ -18,7 +18,9 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
 
-/** A PostgreSQL server of its own, thrown away afterwards, in which a backup is tried out. */
+/**
+ * Verifies a backup by restoring it into a temporary PostgreSQL server.
+ */
 final class ScratchServer {
   private static final String PASSWORD = "scratch";
 
@@ -27,7 +29,7 @@ final class ScratchServer {
   /** Restores the backup there, verifies its chain and replays its inventory. */
   static InventoryProof tryOut(Archive archive, Environment environment) {
     Path directory = StateDirectory.of(environment.repository(), "backup-scratch");
-    StateDirectory.takeEmpty(directory, "Trying out a backup");
+    StateDirectory.takeEmpty(directory, "A backup verification");
     PostgresServer server =
         new PostgresServer(
             PostgresSettings.of(
@@ -50,7 +52,9 @@ final class ScratchServer {
     }
   }
 
-  /** As it is after a restore: brought up to date. */
+  /**
+ * Migrates the schema as a real restore does, then compares the inventory with its events.
+ */
   static InventoryProof proof(DataSource restored) throws SQLException {
     Flyway.configure().dataSource(restored).load().migrate();
     return StandaloneHistory.proveInventory(restored);

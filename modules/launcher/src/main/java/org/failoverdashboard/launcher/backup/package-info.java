@@ -1,8 +1,5 @@
 /**
- * {@code ./failover backup} and {@code restore}: the control database as one file.
- *
- * <p>{@link org.failoverdashboard.launcher.backup.BackupWriter} writes an {@link
- * org.failoverdashboard.launcher.backup.Archive}, {@link
- * org.failoverdashboard.launcher.backup.Loader} puts it into an empty database.
+ * Implements {@code ./failover backup} and {@code restore} for the control database.
+ * <p>{@link org.failoverdashboard.launcher.backup.BackupWriter} writes an {@link org.failoverdashboard.launcher.backup.Archive}, and {@link org.failoverdashboard.launcher.backup.Loader} loads it into an empty database.
  */
 package org.failoverdashboard.launcher.backup;

@@ -10,12 +10,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The server that is published as the primary of a cluster, and the objects of Kubernetes that lead
- * there: a Service without a selector, and its endpoint (kubernetes.io, "Services without
- * selectors").
- *
- * @param id of the cluster: one that was added again has a later one, and its first term again
- * @param term grows with every new primary of the cluster
+ * Builds the Kubernetes Service and EndpointSlice that route to a cluster's primary (kubernetes.io, "Services without selectors").
+ * @param id the time-ordered cluster id; a cluster that is added again has a higher id and restarts its terms
+ * @param term increases with every new primary
  */
 record Primary(String cluster, String id, long term, String node, InetAddress address, int port) {
   private static final JsonMapper JSON = new JsonMapper();
@@ -24,11 +21,15 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   static final int POSTGRES = 5432;
 
-  /** What clients notice of a slice, each in its place. */
+  /**
+ * The EndpointSlice fields that affect clients.
+ */
   private static final List<String> NOTICED =
       List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port");
 
-  /** Begins with a letter, as the name of a Service has to; that of a cluster need not. */
+  /**
+ * Adds a prefix, because a Service name must start with a letter.
+ */
   String service() {
     return "postgres-" + cluster;
   }
@@ -56,9 +57,8 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
   }
 
   /**
-   * Kubernetes takes no other form. Java writes out every group of zeros, where the first of their
-   * longest runs is to be left out (RFC 5952, 4.2).
-   */
+ * Compresses IPv6 zeros (RFC 5952, 4.2), which Kubernetes requires and Java does not do.
+ */
   private String canonicalAddress() {
     String written = address.getHostAddress();
     return ZEROS
@@ -73,7 +73,9 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
     return run.group().chars().filter(letter -> letter == '0').count();
   }
 
-  /** Whether the slice leads here already, or somebody wrote it who knew of a later primary. */
+  /**
+ * Whether the slice already routes to this primary or to a newer one.
+ */
   boolean needsNoChangeOf(JsonNode slice) {
     JsonNode written = slice.path("metadata").path("annotations");
     int later = written.path(CLUSTER).asText().compareTo(id);
@@ -88,21 +90,24 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
   }
 
   /**
-   * What replaces that slice. Kubernetes refuses it if somebody has written since ("API Concepts",
-   * "Resource versions").
-   */
+ * Returns a replacement that Kubernetes rejects if the slice has changed since it was read.
+ */
   ObjectNode sliceAfter(JsonNode slice) {
     ObjectNode next = newSlice();
     next.withObject("metadata").put("resourceVersion", version(slice));
     return next;
   }
 
-  /** Its type cannot be changed: another slice has to take its place. */
+  /**
+ * The address type is immutable, so a change requires a new slice.
+ */
   boolean isOfOtherTypeThan(JsonNode slice) {
     return !slice.path("addressType").equals(newSlice().path("addressType"));
   }
 
-  /** Has that slice deleted as it was read. */
+  /**
+ * Returns options that delete the slice only if it is unchanged.
+ */
   static ObjectNode removalOf(JsonNode slice) {
     ObjectNode options =
         JSON.createObjectNode().put("apiVersion", "v1").put("kind", "DeleteOptions");
@@ -126,6 +131,6 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
 
   @Override
   public String toString() {
-    return "%s leads to %s (%s, port %d)".formatted(service(), node, canonicalAddress(), port);
+    return "%s routes to %s (%s, port %d)".formatted(service(), node, canonicalAddress(), port);
   }
 }

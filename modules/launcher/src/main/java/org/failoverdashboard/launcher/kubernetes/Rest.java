@@ -16,8 +16,7 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.network.Authorities;
 
 /**
- * REST with JSON for whoever has a token in a file. It is read for every request: Kubernetes
- * replaces it every hour.
+ * A JSON REST client that authenticates with a bearer token from a file. The file is read for each request, because Kubernetes rotates the token.
  */
 final class Rest {
   private static final JsonMapper JSON = new JsonMapper();
@@ -28,8 +27,8 @@ final class Rest {
   private final Path token;
 
   /**
-   * @param authorities certificates (PEM) that are trusted as well as those that Java knows
-   */
+ * @param authorities a PEM file with additional CA certificates
+ */
   Rest(URI base, Path token, Optional<Path> authorities) {
     this.http =
         HttpClient.newBuilder()
@@ -41,10 +40,9 @@ final class Rest {
   }
 
   /**
-   * What is there; empty when nothing is.
-   *
-   * @throws IOException when it is not answered, or refused
-   */
+ * Returns a resource, or empty on HTTP 404.
+ * @throws IOException if the request fails
+ */
   Optional<JsonNode> get(String path) throws IOException {
     HttpResponse<String> answer = exchange("GET", path, "");
     return answer.statusCode() == 404
@@ -53,11 +51,10 @@ final class Rest {
   }
 
   /**
-   * Changes what is there.
-   *
-   * @return false when somebody else did in the meantime (409), and nothing was changed
-   * @throws IOException when it is not answered, or refused
-   */
+ * Modifies a resource.
+ * @return false on a concurrent modification (HTTP 409)
+ * @throws IOException if the request fails
+ */
   boolean change(String method, String path, JsonNode document) throws IOException {
     HttpResponse<String> answer = exchange(method, path, document.toString());
     if (answer.statusCode() == 409) {
@@ -90,6 +87,6 @@ final class Rest {
       return answer.body();
     }
     throw new IOException(
-        "%s answers %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
+        "%s returned HTTP %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
   }
 }

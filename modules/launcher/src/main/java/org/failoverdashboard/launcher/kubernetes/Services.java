@@ -21,18 +21,20 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * Keeps a Service of Kubernetes for each watched cluster, which leads to its primary.
- *
- * <p>One runs beside each observer, since any of them may be lost together with a primary. An
- * endpoint has the term of its primary, so that nobody who is late leads back to an earlier one.
+ * Maintains a Kubernetes Service that routes to the primary of each monitored cluster.
+ * <p>It runs next to every instance, because any instance can fail together with a primary. Each endpoint carries its term, so a stale writer cannot route clients back to a former primary.
  */
 public final class Services {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  /** What was written is looked at again after so many rounds: somebody may have removed it. */
+  /**
+ * Endpoints are checked again after this many rounds, in case they were deleted.
+ */
   private static final int ROUNDS = 60;
 
-  /** Where Kubernetes puts what a pod needs to speak to it (kubernetes.io, "Service Accounts"). */
+  /**
+ * The pod's service account credentials (kubernetes.io, "Service Accounts").
+ */
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   private final Rest program;
@@ -41,11 +43,11 @@ public final class Services {
   private final Map<String, Primary> written = new HashMap<>();
 
   /**
-   * @param program where an observer answers
-   * @param key file with a key of the program that may see the clusters
-   * @param kubernetes where the API of Kubernetes answers
-   * @param account directory with what a pod's service account knows: token, ca.crt, namespace
-   */
+ * @param program the URL of a Failover Dashboard instance
+ * @param key a file with an API key that can view the clusters
+ * @param kubernetes the URL of the Kubernetes API
+ * @param account the service account directory with token, ca.crt and namespace
+ */
   public Services(URI program, Path key, URI kubernetes, Path account) throws IOException {
     this.program = new Rest(program, key, Optional.empty());
     this.kubernetes =
@@ -56,19 +58,21 @@ public final class Services {
     this.namespace = Files.readString(account.resolve("namespace")).strip();
   }
 
-  /** Goes on until it is ended. */
+  /**
+ * Runs until the process is terminated.
+ */
   public static void run(List<String> given, Environment environment) {
     Arguments arguments = Arguments.parse(given, Set.of("key-file"));
     String key = arguments.option("key-file", "");
     String host = environment.variables().getOrDefault("KUBERNETES_SERVICE_HOST", "");
     if (!arguments.words().isEmpty() || key.isEmpty()) {
       throw new LauncherException(
-          "It is ./failover services --key-file FILE, with the key of a program that may see the"
-              + " clusters.");
+          "Usage: ./failover services --key-file FILE. The file must contain an API key"
++ " with permission to view the clusters.");
     }
     if (host.isEmpty()) {
       throw new LauncherException(
-          "./failover services runs in a pod of Kubernetes: docs/kubernetes.md says how.");
+          "./failover services must run in a Kubernetes pod. See docs/kubernetes.md.");
     }
     String port = environment.variables().getOrDefault("KUBERNETES_SERVICE_PORT", "443");
     URI kubernetes =
@@ -76,7 +80,7 @@ public final class Services {
     try {
       new Services(environment.http(), Path.of(key), kubernetes, ACCOUNT).goOn(environment);
     } catch (IOException e) {
-      throw new LauncherException("Cannot read " + ACCOUNT + ": the pod needs its token.", e);
+      throw new LauncherException("Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
     }
   }
 
@@ -95,10 +99,9 @@ public final class Services {
   }
 
   /**
-   * Leads each Service to where the program publishes the primary now.
-   *
-   * @return a sentence for each that was led elsewhere, or could not be
-   */
+ * Routes each Service to its cluster's current primary.
+ * @return a message for each change or failure
+ */
   public List<String> follow() {
     List<String> news = new ArrayList<>();
     try {
@@ -115,15 +118,14 @@ public final class Services {
         }
       }
     } catch (IOException away) {
-      news.add("The program does not say where the primaries are: " + away.getMessage());
+      news.add("Cannot get the current primaries from Failover Dashboard: " + away.getMessage());
     }
     return news;
   }
 
   /**
-   * A term begins before its primary is published: until then the one before is still named. One in
-   * maintenance serves as it does for load balancers (the web application's {@code Verdict}).
-   */
+ * Checks the node's state, because the former primary is still listed at the start of a new term. A primary in maintenance receives traffic, as it does from load balancers.
+ */
   private static boolean takesWrites(JsonNode cluster) {
     for (JsonNode node : cluster.path("nodes")) {
       if (node.path("name").equals(cluster.path("primary"))) {
@@ -141,7 +143,7 @@ public final class Services {
   private JsonNode asked(String path) throws IOException {
     return program
         .get(path)
-        .orElseThrow(() -> new IOException(path + " is not there"))
+        .orElseThrow(() -> new IOException(path + " was not found"))
         .path("clusters");
   }
 
@@ -167,18 +169,22 @@ public final class Services {
         news.add(primary.toString());
       }
     } catch (IOException refused) {
-      news.add("The Service of %s stays as it is: %s".formatted(cluster, refused));
+      news.add("Could not update the Service of %s: %s".formatted(cluster, refused));
     }
   }
 
-  /** Of a host's addresses the one that everybody who asks chooses. */
+  /**
+ * Picks the lowest address, so that all instances choose the same one.
+ */
   private static InetAddress address(String host) throws IOException {
     return Stream.of(InetAddress.getAllByName(host))
         .min(Comparator.comparing(InetAddress::getHostAddress))
         .orElseThrow();
   }
 
-  /** Whether it is written; if not, the next round looks again. */
+  /**
+ * Returns false if the write must be retried in the next round.
+ */
   private boolean write(Primary primary, Optional<JsonNode> slice) throws IOException {
     String services = "/api/v1/namespaces/" + namespace + "/services";
     if (kubernetes.get(services + "/" + primary.service()).isEmpty()) {

@@ -1,2 +1,4 @@
-/** {@code ./failover services}: Services of Kubernetes that lead to the primaries. */
+/**
+ * Implements {@code ./failover services}, which routes Kubernetes Services to the primaries.
+ */
 package org.failoverdashboard.launcher.kubernetes;

@@ -53,9 +53,9 @@ class AddOutputTest {
     String refused = "{'decision':{'outcome':'REFUSE','reason':'it cools down'},'acts_in_ms':%s}";
 
     assertThat(report("true", "", refused.formatted(30_001)))
-        .isEqualTo("billing is ready, and could be failed over in 31 s: it cools down.");
+        .isEqualTo("billing is ready, but failover is delayed for 31 s: it cools down.");
     assertThat(report("true", "", refused.formatted("null")))
-        .isEqualTo("billing is ready, and would not be failed over now: it cools down.");
+        .isEqualTo("billing is ready, but failover is currently blocked: it cools down.");
   }
 
   @Test
@@ -80,7 +80,7 @@ class AddOutputTest {
   @Test
   void whatHoldsWritesUpForbidsNoFailover() throws JsonProcessingException {
     assertThat(report("false", WATERMARK.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
-        .contains("billing would be failed over, and no write be confirmed then.");
+        .contains("billing would fail over, but commits would then block.");
   }
 
   @Test

@@ -106,7 +106,25 @@ class AddTest {
         .contains("\"password\":\"s3cret\"", "\"policy\":{\"automatic_failover\":false}");
   }
 
-  /** As with Patroni, where it never is. */
+  @Test
+  void createsClusterWithRequestedProfile() {
+    answers.put("POST /clusters/discover", FOUND.formatted(true));
+
+    add("--profile", "fastest");
+
+    assertThat(sent.getLast()).contains("\"policy\":{\"automatic_failover\":false,\"profile\":\"fastest\"}");
+  }
+
+  @Test
+  void changesProfileOfExistingClusterAndKeepsOtherFields() {
+    answers.put("GET /inventory", KNOWN);
+
+    add("--profile", "balanced");
+
+    assertThat(sent).containsExactly("PUT /clusters/billing/policy" + " {\"automatic_failover\":false,\"warm_up_ms\":7,\"profile\":\"balanced\"}");
+  }
+
+  /** A cluster that Patroni manages is never reported as ready. */
   @Test
   void clientsAreLedToAClusterThatIsNotReadyToo() {
     answers.put("GET /inventory", KNOWN);
@@ -114,7 +132,7 @@ class AddTest {
 
     add();
 
-    assertThat(said.toString(UTF_8)).contains("HAProxy leads clients to its primary");
+    assertThat(said.toString(UTF_8)).contains("HAProxy lines to route clients to the primary");
   }
 
   @Test
@@ -208,7 +226,7 @@ class AddTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--lose-nothing, yes", "--automatic, 1", "--incomplete, yes", "--regions, fsn1"})
+  @CsvSource({"--lose-nothing, yes", "--automatic, 1", "--incomplete, yes", "--regions, fsn1", "--profile, fast"})
   void aSlipIsSaidBeforeAnythingIsDone(String option, String value) {
     assertThatThrownBy(() -> add(option, value)).hasMessageContaining(option);
     assertThat(queries).isEmpty();
@@ -226,7 +244,7 @@ class AddTest {
     assertThat(sent)
         .containsExactly(
             "PUT /clusters/billing/nodes/billing-2 {\"region\":\"eu-west-1\",\"priority\":7}");
-    assertThat(said.toString(UTF_8)).contains("Only a new cluster takes --region:");
+    assertThat(said.toString(UTF_8)).contains("Ignored for an existing cluster: --region.");
   }
 
   @Test

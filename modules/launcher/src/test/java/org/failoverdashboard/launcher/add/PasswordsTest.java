@@ -36,6 +36,6 @@ class PasswordsTest {
         .hasMessageContaining("no password");
     assertThatThrownBy(() -> read(directory.resolve("missing")))
         .isInstanceOf(LauncherException.class)
-        .hasMessageContaining("is it there");
+        .hasMessageContaining("Check that the file exists");
   }
 }

@@ -233,9 +233,9 @@ class BackupIT {
     InventoryProof proof = ScratchServer.proof(restored(file));
 
     assertThat(Backup.told(file, manifest, proof))
-        .contains("restored to a scratch database", "cluster:orders", "NOT WHAT ITS EVENTS SAY");
+        .contains("restored to a scratch database", "cluster:orders", "DOES NOT MATCH ITS EVENTS");
     assertThat(Backup.told(file, manifest, new InventoryProof("{}", "{}", null)))
-        .doesNotContain("EVENTS SAY");
+        .doesNotContain("DOES NOT MATCH");
   }
 
   /** It gives each transaction another session, and what is set for a session to somebody else. */
@@ -282,11 +282,11 @@ class BackupIT {
     assertRefused(cut, "is damaged");
 
     Path swapped = changed("swapped.backup", "/tables/region", text -> text.replace("eu", "us"));
-    assertRefused(swapped, "the rows of table region are not what was written");
+    assertRefused(swapped, "the rows of table region do not match their checksum");
 
     Path none = directory.resolve("none.backup");
     Files.writeString(none, "no backup at all");
-    assertRefused(none, "is damaged, or no backup");
+    assertRefused(none, "is damaged or is not a Failover Dashboard backup");
     assertRefused(directory.resolve("nowhere"), "There is no backup");
   }
 
@@ -294,10 +294,10 @@ class BackupIT {
   void aBackupOfANewerVersionIsRefused() throws Exception {
     assertRefused(
         changed("format.backup", "/manifest.json", json -> with(json, "format", "2")),
-        "newer version of this program (format 2");
+        "newer version of Failover Dashboard (format 2");
     assertRefused(
         changed("schema.backup", "/manifest.json", json -> with(json, "schema_version", "99999")),
-        "newer version of this program: its tables are of version 99999");
+        "newer version of Failover Dashboard (schema version 99999");
   }
 
   @Test
@@ -306,7 +306,7 @@ class BackupIT {
 
     assertRefused(
         changed("ends.backup", "/manifest.json", json -> with(json, "ends", other)),
-        "not what was backed up");
+        "does not match the backup");
   }
 
   @Test
@@ -316,7 +316,7 @@ class BackupIT {
     try (Archive archive = Archive.open(file)) {
       assertThatThrownBy(() -> new Loader(archive, control).load(asItIs -> {}))
           .isInstanceOf(LauncherException.class)
-          .hasMessageContaining("has tables already");
+          .hasMessageContaining("already has tables");
     }
     assertThat(rows(control, "event")).isEqualTo(before);
   }
