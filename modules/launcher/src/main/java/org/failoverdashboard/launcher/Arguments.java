@@ -9,15 +9,17 @@ import java.util.Set;
 
 /**
  * A parsed command line.
+ *
  * @param words the positional arguments
  * @param options option values by name, without the leading dashes
  */
 public record Arguments(List<String> words, Map<String, String> options) {
 
   /**
- * Parses a command line.
- * @param known the names of the valid options
- */
+   * Parses a command line.
+   *
+   * @param known the names of the valid options
+   */
   public static Arguments parse(List<String> arguments, Set<String> known) {
     List<String> words = new ArrayList<>();
     Map<String, String> options = new HashMap<>();
@@ -44,9 +46,7 @@ public record Arguments(List<String> words, Map<String, String> options) {
     return options.getOrDefault(name, otherwise);
   }
 
-  /**
- * Returns an option as a positive integer.
- */
+  /** Returns an option as a positive integer. */
   public int count(String name, int otherwise) {
     String value = option(name, Integer.toString(otherwise));
     try {
@@ -82,9 +82,7 @@ public record Arguments(List<String> words, Map<String, String> options) {
     };
   }
 
-  /**
- * Parses comma-separated {@code NAME=VALUE} pairs; empty if the option is absent.
- */
+  /** Parses comma-separated {@code NAME=VALUE} pairs; empty if the option is absent. */
   public Map<String, String> settings(String name) {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String pair : option(name, "").split(",")) {

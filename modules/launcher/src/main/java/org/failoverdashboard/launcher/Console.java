@@ -8,9 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Prints messages and progress to the terminal.
- */
+/** Prints messages and progress to the terminal. */
 public final class Console {
   private static final ScheduledExecutorService CLOCK =
       Executors.newSingleThreadScheduledExecutor(
@@ -30,9 +28,7 @@ public final class Console {
     out.println(Sentence.toType(line));
   }
 
-  /**
- * Runs a task while showing its description and the elapsed time.
- */
+  /** Runs a task while showing its description and the elapsed time. */
   public void step(String what, Runnable work) {
     make(
         what,
@@ -42,9 +38,7 @@ public final class Console {
         });
   }
 
-  /**
- * Like {@link #step}, but returns the task's result.
- */
+  /** Like {@link #step}, but returns the task's result. */
   public <T> T make(String what, Supplier<T> work) {
     long start = time.nanoTime();
     Future<?> ticking =

@@ -14,9 +14,7 @@ import org.failoverdashboard.lab.LabCluster;
 import org.failoverdashboard.lab.LabProgram;
 import org.failoverdashboard.lab.network.Latency;
 
-/**
- * Implements {@code ./failover demo}, which starts and monitors two clusters in six regions.
- */
+/** Implements {@code ./failover demo}, which starts and monitors two clusters in six regions. */
 final class Demo {
   private static final Duration WRITE_EVERY = Duration.ofMillis(100);
   private static final Duration WRITER_PATIENCE = Duration.ofSeconds(2);
@@ -52,9 +50,7 @@ final class Demo {
     return StateDirectory.of(environment.repository(), "demo");
   }
 
-  /**
- * Returns the few user settings that also apply to the demo.
- */
+  /** Returns the few user settings that also apply to the demo. */
   private static Map<String, String> told(Environment environment) {
     Map<String, String> told = new HashMap<>(environment.variables());
     told.keySet().retainAll(Set.of("FAILOVER_HTTP_HOST", "FAILOVER_HTTPS_HOST"));
@@ -62,9 +58,7 @@ final class Demo {
     return told;
   }
 
-  /**
- * Stored outside the demo directory, so that a Prometheus configuration survives restarts.
- */
+  /** Stored outside the demo directory, so that a Prometheus configuration survives restarts. */
   private static String metricsPassword(Environment environment) {
     return environment
         .variables()

@@ -6,9 +6,7 @@ import org.failoverdashboard.lab.LabStatus.ClusterStatus;
 import org.failoverdashboard.lab.LabStatus.NodeStatus;
 import org.failoverdashboard.lab.control.LabClient;
 
-/**
- * Implements {@code ./failover demo status}, which lists the nodes, roles and process ids.
- */
+/** Implements {@code ./failover demo status}, which lists the nodes, roles and process ids. */
 final class DemoStatus {
   private static final String ROW = "%-9s %-24s %-15s %-8s %8s  %s%n";
 

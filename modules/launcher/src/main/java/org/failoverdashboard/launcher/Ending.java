@@ -4,17 +4,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.failoverdashboard.embedded.ChildProcess;
 
-/**
- * Runs cleanup once when the JVM receives Ctrl-C or a termination signal.
- */
+/** Runs cleanup once when the JVM receives Ctrl-C or a termination signal. */
 public final class Ending {
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
 
   private Ending() {}
 
-  /**
- * Registers a cleanup task.
- */
+  /** Registers a cleanup task. */
   public static void closes(String name, Runnable close) {
     ChildProcess.atEnd(
         name,
@@ -24,16 +20,12 @@ public final class Ending {
         });
   }
 
-  /**
- * Whether shutdown has started.
- */
+  /** Whether shutdown has started. */
   static boolean hasBegun() {
     return BEGUN.get();
   }
 
-  /**
- * Blocks until the process is terminated.
- */
+  /** Blocks until the process is terminated. */
   static void await() {
     try {
       new CountDownLatch(1).await();

@@ -14,6 +14,7 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The context of a command: installation directory, settings, clock and console.
+ *
  * @param repository the source checkout or the unpacked release
  * @param variables the environment variables, merged with the other {@link Settings} sources
  */
@@ -25,9 +26,9 @@ public record Environment(
   }
 
   /**
- * @param arguments may name the data directory, which holds the settings saved in Admin Center
- * @param anybodys whether the command may skip settings files that this user cannot read
- */
+   * @param arguments may name the data directory, which holds the settings saved in Admin Center
+   * @param anybodys whether the command may skip settings files that this user cannot read
+   */
   static Environment ofProcess(List<String> arguments, boolean anybodys) {
     Time time = new SystemTime();
     Path repository =
@@ -36,17 +37,13 @@ public record Environment(
     return new Environment(repository, variables, time, new Console(System.out, time));
   }
 
-  /**
- * Rejects invalid settings and warns about ignored ones.
- */
+  /** Rejects invalid settings and warns about ignored ones. */
   void check() {
     Settings.check(variables);
     Settings.unread(variables).forEach(each -> console.say("WARNING: " + each));
   }
 
-  /**
- * Warns about unusable listen addresses. Monitoring runs regardless.
- */
+  /** Warns about unusable listen addresses. Monitoring runs regardless. */
   void warnOfAddresses() {
     Stream.of("http", "https")
         .flatMap(scheme -> LibertyServer.strangeAddress(scheme, variables).stream())
@@ -62,9 +59,7 @@ public record Environment(
     }
   }
 
-  /**
- * Polls a condition and returns whether it became true before the timeout.
- */
+  /** Polls a condition and returns whether it became true before the timeout. */
   public boolean await(Duration atMost, Duration pause, BooleanSupplier happened) {
     long limit = time.nanoTime() + atMost.toNanos();
     while (!happened.getAsBoolean()) {
@@ -84,9 +79,7 @@ public record Environment(
     return port("FAILOVER_HTTPS_PORT", 9443);
   }
 
-  /**
- * Returns the plain HTTP address of the dashboard.
- */
+  /** Returns the plain HTTP address of the dashboard. */
   public URI http() {
     return LibertyServer.uri("http", variables, httpPort());
   }
@@ -95,9 +88,7 @@ public record Environment(
     return LibertyServer.uri("https", variables, httpsPort());
   }
 
-  /**
- * Returns the environment variables to pass to the dashboard process.
- */
+  /** Returns the environment variables to pass to the dashboard process. */
   Map<String, String> ofProgram() {
     Map<String, String> all = new HashMap<>(variables);
     all.keySet().removeIf(name -> !name.startsWith("FAILOVER_") && !name.startsWith("OTEL_"));

@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.failoverdashboard.lab.control.LabClient;
 
-/**
- * Implements {@code ./failover lab}, which injects and clears faults in the running demo.
- */
+/** Implements {@code ./failover lab}, which injects and clears faults in the running demo. */
 final class LabCommand {
   private static final Set<String> OPTIONS =
       Set.of("primary", "kind", "proxy", "peer", "ms", "bytes_per_second");
@@ -20,7 +18,7 @@ final class LabCommand {
     if (parsed.words().size() != 3) {
       throw new LauncherException(
           "Usage: ./failover lab COMMAND CLUSTER NODE. The commands are kill, stop,"
-+ " start, pause, resume, rejoin, fault and heal.");
+              + " start, pause, resume, rejoin, fault and heal.");
     }
     Map<String, String> parameters = new HashMap<>(parsed.options());
     parameters.put("cluster", parsed.words().get(1));

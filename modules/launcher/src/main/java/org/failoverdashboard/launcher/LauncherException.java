@@ -1,8 +1,6 @@
 package org.failoverdashboard.launcher;
 
-/**
- * A command failure whose message is shown to the user: what failed, why, and what to do.
- */
+/** A command failure whose message is shown to the user: what failed, why, and what to do. */
 public final class LauncherException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -15,14 +15,10 @@ import org.failoverdashboard.launcher.kubernetes.Services;
 
 /** Runs one command of {@code ./failover}. */
 public final class Main {
-  /**
- * Limits Flyway's output. The reference keeps the logger from being garbage collected.
- */
+  /** Limits Flyway's output. The reference keeps the logger from being garbage collected. */
   private static final Logger TABLES = Logger.getLogger("org.flywaydb");
 
-  /**
- * Commands that work without read access to the installation's settings files.
- */
+  /** Commands that work without read access to the installation's settings files. */
   private static final Set<String> ANYBODYS = Set.of("add", "demo", "lab", "status");
 
   private Main() {}
@@ -31,9 +27,7 @@ public final class Main {
     carryOut(Main::run, arguments);
   }
 
-  /**
- * Runs a command and exits the JVM. A failure prints a message and exits with status 1.
- */
+  /** Runs a command and exits the JVM. A failure prints a message and exits with status 1. */
   public static void carryOut(BiConsumer<List<String>, Environment> command, String... arguments) {
     TABLES.setLevel(Level.WARNING);
     boolean anybodys = arguments.length > 0 && ANYBODYS.contains(arguments[0]);
@@ -66,7 +60,9 @@ public final class Main {
       case "verify-history" -> VerifyHistory.run(rest, environment);
       default ->
           throw new LauncherException(
-              "Unknown command '" + arguments.getFirst() + "'. Run ./failover help to list the commands.");
+              "Unknown command '"
+                  + arguments.getFirst()
+                  + "'. Run ./failover help to list the commands.");
     }
   }
 }

@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.secrets.SecretTools;
 import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
 
 /**
- * Implements {@code ./failover rotate-key}, which re-encrypts all stored secrets with a new key. The keys come from the environment or from the data directory. The command is safe to interrupt and run again.
+ * Implements {@code ./failover rotate-key}, which re-encrypts all stored secrets with a new key.
+ * The keys come from the environment or from the data directory. The command is safe to interrupt
+ * and run again.
  */
 final class RotateKey {
   private static final String KEY = "FAILOVER_SECRET_KEY";
@@ -48,7 +50,7 @@ final class RotateKey {
         .console()
         .say(
             "After every instance has run with the new key for 12 hours (the session"
-+ " lifetime), restart them without "
+                + " lifetime), restart them without "
                 + PREVIOUS
                 + ". Keep the old key for as long as you keep earlier backups, which need it.");
   }
@@ -99,7 +101,9 @@ final class RotateKey {
     } catch (SQLException e) {
       throw new LauncherException(
           "Key rotation failed and nothing was changed. Run it again. Control database"
-+ " error: " + Sql.why(e), e);
+              + " error: "
+              + Sql.why(e),
+          e);
     }
   }
 

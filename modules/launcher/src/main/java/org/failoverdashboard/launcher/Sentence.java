@@ -6,9 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Formats an exception as a command-line error message, with a remedy if one is known.
- */
+/** Formats an exception as a command-line error message, with a remedy if one is known. */
 final class Sentence {
   private static final String NO_SPACE = "No space left on device";
 
@@ -22,16 +20,12 @@ final class Sentence {
     return what;
   }
 
-  /**
- * Replaces {@code ./failover} with the command name that the user actually ran.
- */
+  /** Replaces {@code ./failover} with the command name that the user actually ran. */
   static String toType(String text) {
     return text.replace("./failover", System.getProperty("failover.command", "./failover"));
   }
 
-  /**
- * Avoids the class name that a wrapper exception uses as its default message.
- */
+  /** Avoids the class name that a wrapper exception uses as its default message. */
   private static String what(RuntimeException failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure.getCause();
@@ -41,13 +35,10 @@ final class Sentence {
     return message.equals(cause.toString()) ? reason(cause) : message + ": " + reason(cause);
   }
 
-  /**
- * Describes file system exceptions whose message is only a path.
- */
+  /** Describes file system exceptions whose message is only a path. */
   static String reason(Throwable refused) {
     return switch (refused) {
-      case FileAlreadyExistsException file ->
-          file.getFile() + " exists and is not a directory";
+      case FileAlreadyExistsException file -> file.getFile() + " exists and is not a directory";
       case AccessDeniedException file -> "you do not have permission to write " + file.getFile();
       default -> String.valueOf(refused.getMessage());
     };

@@ -11,19 +11,20 @@ import org.failoverdashboard.embedded.LibertySettings;
 import org.failoverdashboard.embedded.Platform;
 
 /**
- * Implements {@code ./failover serve}, which replaces this process with the dashboard server, for containers and services. The control database and Redis are external and may be unavailable at startup.
+ * Implements {@code ./failover serve}, which replaces this process with the dashboard server, for
+ * containers and services. The control database and Redis are external and may be unavailable at
+ * startup.
  */
 final class Serve {
-  /**
- * Required because the defaults of {@code start} cannot be shared between instances.
- */
+  /** Required because the defaults of {@code start} cannot be shared between instances. */
   private static final Map<String, String> NEEDED = new LinkedHashMap<>();
 
   static {
     NEEDED.put("FAILOVER_DB_HOST", "the host of the control database");
     NEEDED.put("FAILOVER_REDIS_URL", "the Redis URL, such as redis://:password@redis:6379");
     NEEDED.put(
-        "FAILOVER_SECRET_KEY", "the key that all instances share. Generate one with: openssl rand -base64 32");
+        "FAILOVER_SECRET_KEY",
+        "the key that all instances share. Generate one with: openssl rand -base64 32");
   }
 
   private Serve() {}

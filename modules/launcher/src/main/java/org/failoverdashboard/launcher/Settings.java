@@ -30,12 +30,12 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 
 /**
- * Loads and validates the settings. In increasing precedence, the sources are {@code failover.conf}, the environment and Liberty's Admin Center. {@code docs/settings.md} describes each setting.
+ * Loads and validates the settings. In increasing precedence, the sources are {@code
+ * failover.conf}, the environment and Liberty's Admin Center. {@code docs/settings.md} describes
+ * each setting.
  */
 final class Settings {
-  /**
- * Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read.
- */
+  /** Contains {@code NAME=VALUE} lines, a format that systemd, Docker and Compose also read. */
   private static final String FILE = "failover.conf";
 
   private static final String DIRECTORY = "FAILOVER_CONF";
@@ -46,19 +46,19 @@ final class Settings {
 
   private static final String OWN = "FAILOVER_";
 
-  /**
- * OpenTelemetry settings are not validated, because each release adds more.
- */
+  /** OpenTelemetry settings are not validated, because each release adds more. */
   private static final String TELEMETRY = "OTEL_";
 
   /**
- * Earlier releases accepted any name with these prefixes. Unknown ones only cause a warning, so that an upgrade still starts.
- */
+   * Earlier releases accepted any name with these prefixes. Unknown ones only cause a warning, so
+   * that an upgrade still starts.
+   */
   private static final List<String> FORGIVEN = List.of("FAILOVER_OIDC_", "FAILOVER_LDAP_");
 
   /**
- * Matches the variables that Kubernetes injects for Services whose names begin with "failover" (kubernetes.io, "Service", "Environment variables").
- */
+   * Matches the variables that Kubernetes injects for Services whose names begin with "failover"
+   * (kubernetes.io, "Service", "Environment variables").
+   */
   private static final Pattern SERVICE =
       Pattern.compile(
           "FAILOVER_(\\w+_)?(SERVICE_HOST=.*|SERVICE_PORT(_\\w+)?=.*|PORT=\\w+://.*"
@@ -83,18 +83,14 @@ final class Settings {
           false,
           text -> Files.isReadable(Path.of(text)));
 
-  /**
- * The boolean values of MicroProfile Config, and their opposites.
- */
+  /** The boolean values of MicroProfile Config, and their opposites. */
   private static final Kind SWITCH =
       oneOf("true", "false", "yes", "no", "on", "off", "y", "n", "1", "0");
 
   private static final Kind TLS =
       oneOf("disable", "allow", "prefer", "require", "verify-ca", "verify-full");
 
-  /**
- * The minimum is the initial heap size in {@code jvm.options}.
- */
+  /** The minimum is the initial heap size in {@code jvm.options}. */
   private static final Kind HEAP = number("a number of megabytes", 256, Integer.MAX_VALUE);
 
   // These limits match those that the web application enforces at startup.
@@ -131,7 +127,7 @@ final class Settings {
     are(READABLE, "DB_CA_FILE REDIS_CA_FILE NODES_CA_FILE HTTPS_CERTIFICATE_FILE HTTPS_KEY_FILE");
     are(READABLE, "ALERTS_CA_FILE");
     // The web application validates these, and runs without the provider if they are
-// invalid.
+    // invalid.
     are(TEXT, "OIDC_ISSUER OIDC_CLIENT_ID OIDC_ROLES OIDC_GROUPS_CLAIM OIDC_NAME_CLAIM");
     are(TEXT, "OIDC_LABEL OIDC_SCOPES OIDC_SESSION OIDC_CA_FILE");
     are(TEXT, "LDAP_URL LDAP_STARTTLS LDAP_BIND_DN LDAP_PEOPLE LDAP_FILTER LDAP_ID_ATTRIBUTE");
@@ -150,19 +146,21 @@ final class Settings {
   private Settings() {}
 
   /**
- * The type and validation rule of a setting.
- * @param wanted completes the phrase "must be"
- * @param secret whether the value is hidden in messages and may be read from a file
- */
+   * The type and validation rule of a setting.
+   *
+   * @param wanted completes the phrase "must be"
+   * @param secret whether the value is hidden in messages and may be read from a file
+   */
   private record Kind(String wanted, boolean secret, Predicate<String> fits) {}
 
   /**
- * Merges all settings sources, including secret files.
- * @param home the source checkout or the unpacked release
- * @param variables the process environment
- * @param arguments the command line; {@code --data} overrides {@code FAILOVER_DATA}
- * @param anybodys whether to skip files that this user cannot read
- */
+   * Merges all settings sources, including secret files.
+   *
+   * @param home the source checkout or the unpacked release
+   * @param variables the process environment
+   * @param arguments the command line; {@code --data} overrides {@code FAILOVER_DATA}
+   * @param anybodys whether to skip files that this user cannot read
+   */
   static Map<String, String> of(
       Path home, Map<String, String> variables, List<String> arguments, boolean anybodys) {
     Map<String, String> all = new HashMap<>();
@@ -191,15 +189,14 @@ final class Settings {
   }
 
   /**
- * Whether the file may exist but is unreadable. {@code Files.notExists} is also false when the directory is inaccessible.
- */
+   * Whether the file may exist but is unreadable. {@code Files.notExists} is also false when the
+   * directory is inaccessible.
+   */
   private static boolean isKept(Path file) {
     return !Files.notExists(file) && !Files.isReadable(file);
   }
 
-  /**
- * Rejects invalid values before anything is started or created.
- */
+  /** Rejects invalid values before anything is started or created. */
   static void check(Map<String, String> variables) {
     for (Map.Entry<String, Kind> known : KNOWN.entrySet()) {
       String value = variables.getOrDefault(known.getKey(), "").strip();
@@ -215,8 +212,9 @@ final class Settings {
   }
 
   /**
- * Returns a warning for each ignored setting. Unknown environment variables do not prevent startup, but are often misspellings.
- */
+   * Returns a warning for each ignored setting. Unknown environment variables do not prevent
+   * startup, but are often misspellings.
+   */
   static List<String> unread(Map<String, String> variables) {
     Stream<String> halves =
         Stream.of(
@@ -227,11 +225,8 @@ final class Settings {
         variables.entrySet().stream()
             .filter(each -> each.getKey().startsWith(OWN) && !each.getValue().isBlank())
             .filter(each -> !isKnown(each.getKey()) && !SERVICE.matcher(each.toString()).matches())
-            .map(each ->
-                "Unknown setting "
-                    + each.getKey()
-                    + " is ignored."
-                    + meant(each.getKey()));
+            .map(
+                each -> "Unknown setting " + each.getKey() + " is ignored." + meant(each.getKey()));
     return Stream.concat(unknown, halves).sorted().toList();
   }
 
@@ -276,9 +271,7 @@ final class Settings {
     return settings;
   }
 
-  /**
- * Reads the settings saved in Admin Center, to learn the ports and validate the values.
- */
+  /** Reads the settings saved in Admin Center, to learn the ports and validate the values. */
   private static Map<String, String> ofConsole(Path file) {
     Map<String, String> settings = new HashMap<>();
     if (Files.notExists(file)) {
@@ -312,9 +305,7 @@ final class Settings {
     }
   }
 
-  /**
- * Reads secrets from files named by settings such as {@code FAILOVER_DB_PASSWORD_FILE}.
- */
+  /** Reads secrets from files named by settings such as {@code FAILOVER_DB_PASSWORD_FILE}. */
   private static Map<String, String> secrets(Map<String, String> all, boolean anybodys) {
     Map<String, String> read = new HashMap<>();
     all.forEach((name, value) -> {
@@ -332,9 +323,7 @@ final class Settings {
     return read;
   }
 
-  /**
- * Returns the secret setting that a {@code _FILE} setting provides, or null.
- */
+  /** Returns the secret setting that a {@code _FILE} setting provides, or null. */
   private static @Nullable String secretIn(String name) {
     if (KNOWN.containsKey(name) || !name.endsWith(IN_FILE)) {
       return null;
@@ -348,9 +337,7 @@ final class Settings {
     return KNOWN.containsKey(name) || name.startsWith(TELEMETRY) || secretIn(name) != null;
   }
 
-  /**
- * Whether a settings file may contain this name.
- */
+  /** Whether a settings file may contain this name. */
   private static boolean isTaken(String name) {
     return isKnown(name) || FORGIVEN.stream().anyMatch(name::startsWith);
   }

@@ -29,16 +29,12 @@ import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.MigrationState;
 
-/**
- * Implements {@code ./failover start}, which runs the dashboard with its embedded dependencies.
- */
+/** Implements {@code ./failover start}, which runs the dashboard with its embedded dependencies. */
 public final class Start {
   private static final String HOST = "FAILOVER_DB_HOST";
   private static final String KEY = "FAILOVER_SECRET_KEY";
 
-  /**
- * Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed.
- */
+  /** Set when systemd logs the output (systemd.exec(5)), so passwords must not be printed. */
   private static final String JOURNAL = "JOURNAL_STREAM";
 
   private Start() {}
@@ -66,8 +62,9 @@ public final class Start {
       console.say(
           refused.isEmpty()
               ? "The control database or Redis is not available yet. Startup continues."
-+ " Run ./failover status for details."
-              : refused + "\nRetrying every few seconds. Users cannot sign in until this succeeds.");
+                  + " Run ./failover status for details."
+              : refused
+                  + "\nRetrying every few seconds. Users cannot sign in until this succeeds.");
     }
     boolean logged = environment.variables().containsKey(JOURNAL);
     console.say(
@@ -97,9 +94,7 @@ public final class Start {
     Ending.await();
   }
 
-  /**
- * Resolves symbolic links, so that the user backs up the data and not a link.
- */
+  /** Resolves symbolic links, so that the user backs up the data and not a link. */
   private static Path real(Path data) {
     try {
       return data.toRealPath();
@@ -108,9 +103,7 @@ public final class Start {
     }
   }
 
-  /**
- * Checks the schema version and the key, if the control database is already available.
- */
+  /** Checks the schema version and the key, if the control database is already available. */
   private static void refuseWhatIsOthers(
       ProgramSettings settings, Environment environment, boolean leaving) {
     Map<String, String> told = settings.environment();
@@ -118,7 +111,7 @@ public final class Start {
       refuseLaterData(
           control.dataSource(), told.getOrDefault(HOST, settings.directory().toString()));
       // Skipped for a generated key: after a restore without the old key, users re-enter the
-// passwords.
+      // passwords.
       if (!leaving && (told.containsKey(KEY) || told.containsKey(HOST))) {
         ProgramSecrets secrets = ProgramSecrets.in(settings.directory());
         refuseOtherKey(
@@ -132,9 +125,7 @@ public final class Start {
     }
   }
 
-  /**
- * Rejects a schema that a newer release has migrated.
- */
+  /** Rejects a schema that a newer release has migrated. */
   static void refuseLaterData(DataSource control, String where) {
     Flyway tables = Flyway.configure().dataSource(control).load();
     if (Stream.of(tables.info().all())
@@ -146,8 +137,9 @@ public final class Start {
   }
 
   /**
- * Rejects a key with which no node could be monitored. One usable password is enough, so that a few passwords under an old key do not prevent startup.
- */
+   * Rejects a key with which no node could be monitored. One usable password is enough, so that a
+   * few passwords under an old key do not prevent startup.
+   */
   static void refuseOtherKey(DataSource control, Sealer sealer) throws SQLException {
     boolean any = false;
     try (Connection connection = control.getConnection();
@@ -185,9 +177,7 @@ public final class Start {
     return Path.of(arguments.option("data", otherwise)).toAbsolutePath().normalize();
   }
 
-  /**
- * Returns the server settings for a data directory.
- */
+  /** Returns the server settings for a data directory. */
   public static ProgramSettings settings(Path data, Environment environment) {
     return new ProgramSettings(
         environment.repository(),

@@ -13,20 +13,17 @@ import org.failoverdashboard.embedded.BinaryCache;
 import org.failoverdashboard.embedded.Platform;
 import org.failoverdashboard.embedded.RunAs;
 
-/**
- * Creates and locks state directories, so that only one process uses each at a time.
- */
+/** Creates and locks state directories, so that only one process uses each at a time. */
 public final class StateDirectory {
-  /**
- * Keeps the locks reachable, because garbage collection would release them.
- */
+  /** Keeps the locks reachable, because garbage collection would release them. */
   private static final List<FileLock> HELD = new CopyOnWriteArrayList<>();
 
   private StateDirectory() {}
 
   /**
- * Returns a directory for temporary state. It is inside the repository unless that is read-only or the servers run as another user; then it is in the system's temporary directory.
- */
+   * Returns a directory for temporary state. It is inside the repository unless that is read-only
+   * or the servers run as another user; then it is in the system's temporary directory.
+   */
   public static Path of(Path repository, String name) {
     Path place = repository.resolve(".failover").resolve(name);
     if (!RunAs.detect().isStranger() && Files.isWritable(repository)) {
@@ -36,9 +33,7 @@ public final class StateDirectory {
     return Path.of(System.getProperty("java.io.tmpdir"), "failover-" + name + "-" + unique);
   }
 
-  /**
- * Locks and empties the directory. The lock file is outside it, so that it is not deleted.
- */
+  /** Locks and empties the directory. The lock file is outside it, so that it is not deleted. */
   public static void takeEmpty(Path directory, String whatRuns) {
     take(directory, directory.resolveSibling(directory.getFileName() + ".lock"), whatRuns);
     try {
@@ -50,9 +45,12 @@ public final class StateDirectory {
   }
 
   /**
- * Locks the directory like {@link #take(Path, String)}, but does not create it if a precondition fails, because an upgrade may need to move data to that path.
- * @param requirements checks the preconditions. An existing directory is locked first, so that a running instance is not reported as a port conflict
- */
+   * Locks the directory like {@link #take(Path, String)}, but does not create it if a precondition
+   * fails, because an upgrade may need to move data to that path.
+   *
+   * @param requirements checks the preconditions. An existing directory is locked first, so that a
+   *     running instance is not reported as a port conflict
+   */
   static void take(Path directory, String whatRuns, Runnable requirements) {
     boolean missing = !Files.exists(directory);
     if (missing) {
@@ -65,9 +63,10 @@ public final class StateDirectory {
   }
 
   /**
- * Locks the directory until this process exits.
- * @throws LauncherException if another process holds the lock
- */
+   * Locks the directory until this process exits.
+   *
+   * @throws LauncherException if another process holds the lock
+   */
   public static void take(Path directory, String whatRuns) {
     Platform.refuseRoot(directory);
     take(directory, directory.resolve("in-use.lock"), whatRuns);
@@ -98,9 +97,7 @@ public final class StateDirectory {
     }
   }
 
-  /**
- * Earlier releases could leave a root-owned lock file in this user's directory.
- */
+  /** Earlier releases could leave a root-owned lock file in this user's directory. */
   private static boolean isOfAnother(Path lock) {
     return Files.exists(lock) && !Files.isWritable(lock);
   }

@@ -8,9 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 
-/**
- * Implements {@code ./failover status}, which prints the unauthenticated health endpoint.
- */
+/** Implements {@code ./failover status}, which prints the unauthenticated health endpoint. */
 final class Status {
   private Status() {}
 
@@ -22,7 +20,9 @@ final class Status {
       environment.console().say(new JsonMapper().readTree(answer).toPrettyString());
     } catch (IOException e) {
       throw new LauncherException(
-          "Cannot reach Failover Dashboard at " + health + ". Start it with ./failover start or ./failover demo.",
+          "Cannot reach Failover Dashboard at "
+              + health
+              + ". Start it with ./failover start or ./failover demo.",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

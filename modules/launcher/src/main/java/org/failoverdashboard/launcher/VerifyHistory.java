@@ -17,7 +17,8 @@ import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@code ./failover verify-history}, which verifies the event hash chains and compares the inventory with its events.
+ * Implements {@code ./failover verify-history}, which verifies the event hash chains and compares
+ * the inventory with its events.
  */
 final class VerifyHistory {
   private static final int LOOKS = 5;
@@ -43,7 +44,7 @@ final class VerifyHistory {
         .orElseThrow(() ->
             new LauncherException(
                 "--ends must be a checkpoint printed by verify-history (a position, a"
-+ " colon and 64 hexadecimal digits), not "
+                    + " colon and 64 hexadecimal digits), not "
                     + text));
   }
 
@@ -70,7 +71,7 @@ final class VerifyHistory {
     if (Flyway.configure().dataSource(control.dataSource()).load().info().pending().length > 0) {
       console.say(
           "The inventory was not compared with its events because the schema is from an"
-+ " earlier release. Start this release, then run the command again.");
+              + " earlier release. Start this release, then run the command again.");
     } else {
       Difference difference = proof(control, environment).first();
       if (difference != null) {
@@ -78,7 +79,9 @@ final class VerifyHistory {
       }
       console.say("Regions, clusters and nodes match their events.");
     }
-    console.say("Every hash chain is intact. Store this checkpoint elsewhere for use with --ends:\n" + now.ends());
+    console.say(
+        "Every hash chain is intact. Store this checkpoint elsewhere for use with --ends:\n"
+            + now.ends());
   }
 
   private static String different(Difference first) {
@@ -140,9 +143,7 @@ final class VerifyHistory {
     }
   }
 
-  /**
- * Retries on a difference, because a failover records its event just after its change.
- */
+  /** Retries on a difference, because a failover records its event just after its change. */
   private static InventoryProof proof(ControlServer control, Environment environment) {
     try {
       InventoryProof proof = StandaloneHistory.proveInventory(control.dataSource());

@@ -1,4 +1,2 @@
-/**
- * Implements the {@code ./failover} command-line interface.
- */
+/** Implements the {@code ./failover} command-line interface. */
 package org.failoverdashboard.launcher;

@@ -42,8 +42,8 @@ import org.junit.jupiter.api.Timeout;
 import org.tukaani.xz.XZInputStream;
 
 /**
- * What {@code ./failover package} made, as its users have it: unpacked by an ordinary user whose
- * PATH leads nowhere. {@code ./failover test --long} packages before.
+ * Tests the release from {@code ./failover package} as an unprivileged user with no tools on the
+ * PATH. {@code ./failover test --long} builds the release first.
  */
 @Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -120,7 +120,7 @@ final class ReleaseIT {
   }
 
   @Test
-  void itsListOfPartsNamesEachLibraryAndProgram() throws IOException {
+  void billOfMaterialsListsEveryComponent() throws IOException {
     JsonNode parts = new JsonMapper().readTree(released(".cdx.json").toFile()).path("components");
     Set<String> libraries = new TreeSet<>();
     List<String> others = new ArrayList<>();
@@ -151,7 +151,7 @@ final class ReleaseIT {
   }
 
   @Test
-  void opensWhatAnEarlierReleaseLeftAnswersAndStops() throws Exception {
+  void startsAndStopsWithDataOfEarlierRelease() throws Exception {
     JsonNode expected = new JsonMapper().readTree(EARLIER.resolve("expected.json").toFile());
     Path copy = Files.createDirectory(directory.resolve("data/control.17"));
     Files.createFile(copy.resolve("upgrade.backup"));
@@ -200,7 +200,7 @@ final class ReleaseIT {
   }
 
   @Test
-  void aPortThatOnlyRootMayOpenIsRefusedWithTheRemedy() throws IOException {
+  void rejectsPrivilegedPortWithRemedy() throws IOException {
     assumeTrue(
         isRoot(), "No protected port is tried: only root can become nobody, who has no right");
     String open = Files.readString(Path.of("/proc/sys/net/ipv4/ip_unprivileged_port_start"));
@@ -217,7 +217,7 @@ final class ReleaseIT {
   }
 
   @Test
-  void aKilledPrimaryOfTheDemoIsReplaced() throws Exception {
+  void demoReplacesKilledPrimary() throws Exception {
     Process demo = start("demo").start();
     try {
       await(demo, "Ctrl-C stops the demo");
@@ -248,7 +248,7 @@ final class ReleaseIT {
 
   /** Nothing answers any more: a service has to be seen dead, so that it is started again. */
   @Test
-  void endsWhenItsServerDies() throws Exception {
+  void exitsWhenServerDies() throws Exception {
     Process program = start("start").start();
     await(program, READY);
 

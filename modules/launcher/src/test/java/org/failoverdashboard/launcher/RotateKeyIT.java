@@ -41,7 +41,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A control database with every kind of secret, put under another key; also when that is ended. */
+/** Tests complete and interrupted key rotation with every kind of stored secret. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RotateKeyIT {
@@ -166,7 +166,7 @@ class RotateKeyIT {
 
   /** Whoever adds a column of encrypted bytes has to add it to SecretKeyRotation, and here. */
   @Test
-  void noEncryptedColumnIsForgotten() throws SQLException {
+  void coversEveryEncryptedColumn() throws SQLException {
     List<String> columns = new ArrayList<>();
     try (Connection connection = control.getConnection();
         Statement statement = connection.createStatement();
@@ -194,8 +194,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void everythingThatIsStoredIsPutUnderTheNewKeyAndTheSecondTimeNothingIsLeftToDo()
-      throws SQLException {
+  void reencryptsAllSecretsAndIsIdempotent() throws SQLException {
     assertThat(reseal().anew().values()).containsExactly(1, 1, 1, 1, 1, 1, 1);
     assertThat(opened(NEW)).isEqualTo(ALL);
     assertThat(reseal().anew().values()).containsExactly(0, 0, 0, 0, 0, 0, 0);
@@ -204,7 +203,7 @@ class RotateKeyIT {
 
   /** The connection is ended while half of the tables are done. */
   @Test
-  void whatIsInterruptedHasChangedNothingAndIsDoneAgain() throws Exception {
+  void interruptedRotationRollsBackAndCanBeRepeated() throws Exception {
     try (Connection inTheWay = control.getConnection();
         Statement holding = inTheWay.createStatement();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -222,7 +221,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void whatOpensWithNeitherKeyIsNamedAndNothingIsChanged() throws SQLException {
+  void undecryptableSecretAbortsRotation() throws SQLException {
     insert("update signing_key set sealed_pair = ?", new byte[] {1, 2, 3});
 
     assertThatThrownBy(this::reseal)
@@ -234,7 +233,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void allThatCannotBeOpenedIsToldByTheNamesThatPeopleGave() throws SQLException {
+  void listsUndecryptableSecretsByOwnerName() throws SQLException {
     insert("update node set password_encrypted = ?", new byte[] {1, 2, 3});
     insert("update node_upstream set upstream = ?", new byte[] {1, 2, 3});
     insert("update alert_channel set sealed_target = ?", new byte[] {1, 2, 3});
@@ -245,7 +244,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void whatIsLostForGoodIsLeftWhereThatIsAskedFor() throws SQLException {
+  void skipsUndecryptableSecretsOnRequest() throws SQLException {
     insert("update signing_key set sealed_pair = ?", new byte[] {1, 2, 3});
 
     Resealed done = SecretTools.reseal(control, NEW, OLD, true);
@@ -257,7 +256,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void aStartWithAnotherKeyIsRefusedUnlessAPasswordCanBeHad() throws SQLException {
+  void rejectsWrongKeyAtStartUnlessAPasswordIsUsable() throws SQLException {
     Start.refuseOtherKey(control, SecretTools.sealer(NEW, OLD));
     Sealer another = SecretTools.sealer(NEW, null);
     assertThatThrownBy(() -> Start.refuseOtherKey(control, another))
@@ -272,7 +271,7 @@ class RotateKeyIT {
 
   /** The program's own role, which owns nothing, is all that the command has. */
   @Test
-  void theRoleOfDailyWorkMayDoIt() throws SQLException {
+  void runtimeRoleCanRotateKey() throws SQLException {
     execute("drop role if exists daily");
     execute("create role daily login password 'secret'");
     execute("select grant_daily_work('daily')");
@@ -288,7 +287,7 @@ class RotateKeyIT {
 
   /** A failover writes its steps: it is not kept waiting behind somebody else's lock. */
   @Test
-  void whoCannotHaveTheLocksSoonGivesUpWithNothingChanged() throws SQLException {
+  void lockTimeoutChangesNothing() throws SQLException {
     try (Connection inTheWay = control.getConnection();
         Statement holding = inTheWay.createStatement()) {
       inTheWay.setAutoCommit(false);
@@ -302,14 +301,14 @@ class RotateKeyIT {
   }
 
   @Test
-  void theCommandTakesTheKeysOfTheEnvironment() throws SQLException {
+  void readsKeysFromEnvironment() throws SQLException {
     command(keys(NEW, OLD));
 
     assertThat(opened(NEW)).isEqualTo(ALL);
   }
 
   @Test
-  void aWrongPreviousKeyIsToldAndNothingIsChanged() throws SQLException {
+  void wrongPreviousKeyChangesNothing() throws SQLException {
     assertThatThrownBy(() -> command(keys(NEW, key("another one has thirty-two bytes"))))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("FAILOVER_SECRET_KEY_PREVIOUS")
@@ -328,7 +327,7 @@ class RotateKeyIT {
 
   /** As {@code ./failover start} keeps them; the first attempt ended before anything was stored. */
   @Test
-  void theCommandMakesAndKeepsTheKeyOfADirectory() throws Exception {
+  void generatesAndStoresKeyInDataDirectory() throws Exception {
     Path home = Files.createTempDirectory(directory, "home");
     String before = ProgramSecrets.in(home).secretKey();
     SecretTools.reseal(control, before, OLD, false);
@@ -344,7 +343,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void aDirectoryOfNoProgramIsRefusedAndNothingIsMadeThere() {
+  void rejectsUninitializedDataDirectory() {
     Path nowhere = directory.resolve("nowhere");
 
     assertThatThrownBy(() -> command(database(), "--data", nowhere.toString()))
@@ -400,7 +399,7 @@ class RotateKeyIT {
   }
 
   @Test
-  void aRotationThatWasBegunGoesOnWithTheSameNewKey() throws Exception {
+  void resumedRotationReusesNewKey() throws Exception {
     Path home = Files.createTempDirectory(directory, "home");
     String before = ProgramSecrets.in(home).secretKey();
 

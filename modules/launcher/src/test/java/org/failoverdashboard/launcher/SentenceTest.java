@@ -10,19 +10,19 @@ import org.junit.jupiter.api.Test;
 
 final class SentenceTest {
   @Test
-  void isTheMessageOfWhatWasMeantForPeople() {
+  void printsUserFacingMessage() {
     assertThat(Sentence.of(new LauncherException("End it first."))).isEqualTo("End it first.");
   }
 
   @Test
-  void namesTheReasonOfWhatTheSystemRefused() {
+  void includesIoFailureReason() {
     var failure = new UncheckedIOException("Cannot empty /data", new IOException("not yours"));
 
     assertThat(Sentence.of(failure)).isEqualTo("Cannot empty /data: not yours");
   }
 
   @Test
-  void saysWhatToDoAboutAFullDisk() {
+  void suggestsRemedyForFullDisk() {
     var failure =
         new UncheckedIOException(
             "Cannot keep the secrets in /data", new IOException("No space left on device"));
@@ -33,7 +33,7 @@ final class SentenceTest {
   }
 
   @Test
-  void findsTheFullDiskBehindAnotherFailure() {
+  void detectsFullDiskInCauseChain() {
     var failure =
         new LauncherException(
             "Cannot use /data",
@@ -43,8 +43,10 @@ final class SentenceTest {
   }
 
   @Test
-  void saysMoreOfAFileThanItsName() {
-    assertThat(Sentence.reason(new AccessDeniedException("/data"))).contains("not have permission to write");
-    assertThat(Sentence.reason(new FileAlreadyExistsException("/data"))).contains("not a directory");
+  void explainsFileSystemErrors() {
+    assertThat(Sentence.reason(new AccessDeniedException("/data")))
+        .contains("not have permission to write");
+    assertThat(Sentence.reason(new FileAlreadyExistsException("/data")))
+        .contains("not a directory");
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class ServeTest {
   @Test
-  void whatSeveralObserversShareIsNeverMadeUp() {
+  void requiresSettingsSharedBetweenInstances() {
     Map<String, String> given = new HashMap<>();
 
     refuses(given, "Set FAILOVER_DB_HOST to the host of the control database");

@@ -30,7 +30,7 @@ final class SettingsTest {
   }
 
   @Test
-  void theEnvironmentGoesBeforeTheFile() throws IOException {
+  void environmentOverridesFile() throws IOException {
     String file =
         """
         # ports
@@ -46,7 +46,7 @@ final class SettingsTest {
   }
 
   @Test
-  void whatTheConsoleChangedGoesFirst() throws IOException {
+  void adminCenterOverridesOtherSources() throws IOException {
     Files.createDirectories(home.resolve("conf"));
     Files.writeString(
         home.resolve("conf/server.xml"),
@@ -65,7 +65,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aMistakeMadeInTheConsoleIsToldWithItsPlace() throws IOException {
+  void reportsAdminCenterErrorWithLocation() throws IOException {
     Files.createDirectories(home.resolve("conf"));
     Path file = home.resolve("conf/server.xml");
     Files.writeString(file, "<server><variable name=\"failover.htp.port\" value=\"1\"/></server>");
@@ -80,7 +80,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aSecretMayStandInAFileOfItsOwn() throws IOException {
+  void readsSecretFromFile() throws IOException {
     Path secret = Files.writeString(home.resolve("password"), "s3cret\n");
 
     assertThat(configured("FAILOVER_DB_PASSWORD_FILE=" + secret, Map.of()))
@@ -95,7 +95,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aLineThatNothingReadsIsRefusedWithItsPlace() {
+  void rejectsUnknownFileSettingWithLineNumber() {
     assertThatThrownBy(() -> configured("\nFAILOVER_HTP_PORT=8080", Map.of()))
         .isInstanceOf(LauncherException.class)
         .hasMessageContaining("failover.conf, line 2: unknown setting FAILOVER_HTP_PORT");
@@ -104,7 +104,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aVariableThatNothingReadsStopsNoStartAndIsTold() throws IOException {
+  void warnsAboutUnknownEnvironmentVariable() throws IOException {
     Map<String, String> all =
         configured(
             "FAILOVER_OIDC_GROUP_CLAIM=roles",
@@ -121,7 +121,7 @@ final class SettingsTest {
 
   /** It makes them up for each service; nobody can take them away. */
   @Test
-  void whatKubernetesTellsOfServicesIsNoMistake() {
+  void ignoresKubernetesServiceVariables() {
     assertThat(
             Settings.unread(
                 Map.of(
@@ -136,7 +136,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aDirectoryThatIsNamedHasToHoldTheFile() {
+  void requiresFileInExplicitConfigDirectory() {
     assertThatThrownBy(
             () -> Settings.of(home, Map.of("FAILOVER_CONF", "/nowhere"), List.of(), false))
         .hasMessageContaining("/nowhere/failover.conf cannot be read")
@@ -145,7 +145,7 @@ final class SettingsTest {
 
   /** It may name the control database. Into a link to itself not even root can look. */
   @Test
-  void aDirectoryThatNobodyCanLookIntoIsNotPassedOver() throws IOException {
+  void rejectsInaccessibleConfigDirectory() throws IOException {
     Files.createSymbolicLink(home.resolve("conf"), Path.of("conf"));
 
     assertThatThrownBy(() -> Settings.of(home, Map.of(), List.of(), false))
@@ -173,7 +173,7 @@ final class SettingsTest {
     "FAILOVER_NODES_CA_FILE, /nowhere.pem, a file that",
     "FAILOVER_SECRET_KEY, c2hvcnQ=, openssl rand -base64 32",
   })
-  void aValueThatCannotBeRightIsRefused(String name, String value, String wanted) {
+  void rejectsInvalidValue(String name, String value, String wanted) {
     assertThatThrownBy(() -> Settings.check(Map.of(name, value)))
         .isInstanceOf(LauncherException.class)
         .hasMessageStartingWith(name + " must be ")
@@ -181,7 +181,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aWrongKeyIsNotShown() {
+  void omitsInvalidKeyFromError() {
     assertThatThrownBy(() -> Settings.check(Map.of("FAILOVER_SECRET_KEY", "c2hvcnQ=")))
         .hasMessageNotContainingAny("c2hvcnQ");
   }
@@ -192,7 +192,7 @@ final class SettingsTest {
     "FAILOVER_HTTPS_CERTIFICATE_FILE, FAILOVER_HTTPS_KEY_FILE",
     "FAILOVER_HTTPS_KEY_FILE, FAILOVER_HTTPS_CERTIFICATE_FILE",
   })
-  void aCertificateAndItsKeyGoTogether(String given, String other) {
+  void warnsWhenCertificateOrKeyIsMissing(String given, String other) {
     Map<String, String> half = Map.of(given, home.toString(), other, "");
     assertThatCode(() -> Settings.check(half)).doesNotThrowAnyException();
     assertThat(Settings.unread(half))
@@ -201,7 +201,7 @@ final class SettingsTest {
   }
 
   @Test
-  void aFileInAnotherEncodingIsNotCalledUnreadable() throws IOException {
+  void reportsInvalidFileEncoding() throws IOException {
     Path conf = Files.createDirectories(home.resolve("conf"));
     Files.writeString(conf.resolve("failover.conf"), "# Schlüssel", ISO_8859_1);
 
@@ -211,7 +211,7 @@ final class SettingsTest {
   }
 
   @Test
-  void whatIsRightIsTaken() {
+  void acceptsValidValues() {
     Map<String, String> right =
         Map.of(
             "FAILOVER_SESSION_IDLE", "PT15M",
@@ -228,7 +228,7 @@ final class SettingsTest {
 
   /** The program may write there, and not to the administrator's directory. */
   @Test
-  void whatTheConsoleKeepsWithTheDataCountsToo() throws IOException {
+  void readsAdminCenterSettingsFromDataDirectory() throws IOException {
     Path kept = Files.createDirectories(home.resolve("data/liberty/conf")).resolve("server.xml");
     Files.writeString(kept, "<server><variable name='failover.http.port' value='7171'/></server>");
 
@@ -242,7 +242,7 @@ final class SettingsTest {
   }
 
   @Test
-  void openTelemetryIsToldInTheSameFile() throws IOException {
+  void readsOpenTelemetrySettingsFromFile() throws IOException {
     Map<String, String> variables =
         configured("OTEL_SDK_DISABLED=false", Map.of("FAILOVER_SECRET_KEY", ""));
 
@@ -254,7 +254,7 @@ final class SettingsTest {
 
   /** As whoever asks for the status may not know the passwords. */
   @Test
-  void aSecretThatIsKeptFromPeopleStopsNoneOfTheirCommands() throws IOException {
+  void unprivilegedCommandsSkipUnreadableSecrets() throws IOException {
     String file = "FAILOVER_HTTP_PORT=8080\nFAILOVER_DB_PASSWORD_FILE=/nowhere";
     assertThatThrownBy(() -> configured(file, Map.of())).hasMessageContaining("/nowhere");
 

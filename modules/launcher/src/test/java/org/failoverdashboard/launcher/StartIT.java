@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The control database that a start finds. */
+/** Tests the control database checks at startup. */
 final class StartIT {
   private static final Time TIME = new SystemTime();
 
@@ -65,7 +65,7 @@ final class StartIT {
   }
 
   @Test
-  void dataOfALaterReleaseAreRefused() throws Exception {
+  void rejectsDataOfNewerRelease() throws Exception {
     Start.refuseLaterData(control.dataSource(), "here");
 
     control.execute(
@@ -80,7 +80,7 @@ final class StartIT {
   }
 
   @Test
-  void passwordsUnderAnotherKeyAreRefused() throws Exception {
+  void rejectsWrongSecretKey() throws Exception {
     UUID node = new UUID(0, 1);
     String another = Base64.getEncoder().encodeToString(new byte[32]);
     byte[] sealed = SecretTools.sealer(another, null).seal(node, "secret");

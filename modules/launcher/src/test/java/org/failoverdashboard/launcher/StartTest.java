@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartTest {
   /** Else the program would start with its data elsewhere. A wrong port keeps it from starting. */
   @Test
-  void aDirectoryWithoutItsOptionIsRefused() {
+  void rejectsPositionalDirectory() {
     Environment environment = TestEnvironment.with(Map.of("FAILOVER_DB_PORT", "x"));
 
     assertThatThrownBy(() -> Start.run(List.of("/srv/failover"), environment))
@@ -29,7 +29,7 @@ class StartTest {
    * Else a start after one that was ended while it upgraded PostgreSQL would begin with no data.
    */
   @Test
-  void anUpgradedControlDatabaseThatHasNotItsPlaceYetGetsIt(@TempDir Path data) throws IOException {
+  void completesInterruptedDatabaseUpgrade(@TempDir Path data) throws IOException {
     Path next = Files.createDirectory(data.resolve("control.next"));
     Files.writeString(next.resolve("PG_VERSION"), "18");
 
@@ -40,8 +40,7 @@ class StartTest {
 
   /** Whoever upgrades moves the data there, and has the earlier release still running at times. */
   @Test
-  void aPortThatIsTakenLeavesNothingBehindAndConvertsNothing(@TempDir Path home)
-      throws IOException {
+  void portConflictCreatesAndUpgradesNothing(@TempDir Path home) throws IOException {
     Path data = home.resolve("data");
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is taken");

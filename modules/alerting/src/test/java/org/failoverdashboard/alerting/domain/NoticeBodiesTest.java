@@ -33,7 +33,7 @@ class NoticeBodiesTest {
 
   /** Slack reads commands between less and greater, and nothing else in what is no mrkdwn. */
   @Test
-  void inSlackTextStaysText() {
+  void escapesSlackMarkup() {
     JsonNode body = body(ChannelType.SLACK, Occasion.BEGUN);
 
     assertThat(body.path("text").asText())
@@ -49,7 +49,7 @@ class NoticeBodiesTest {
   }
 
   @Test
-  void inTeamsTextStaysText() {
+  void sendsPlainTextToTeams() {
     JsonNode body = body(ChannelType.TEAMS, Occasion.OVER);
 
     assertThat(body.path("type").asText()).isEqualTo("message");
@@ -63,7 +63,7 @@ class NoticeBodiesTest {
   }
 
   @Test
-  void pagerDutyKnowsTheEndByTheKeyOfTheBeginning() {
+  void resolvesPagerDutyEventWithSameDedupKey() {
     JsonNode begun = body(ChannelType.PAGERDUTY, Occasion.BEGUN);
     JsonNode inHand = body(ChannelType.PAGERDUTY, Occasion.IN_HAND);
     JsonNode over = body(ChannelType.PAGERDUTY, Occasion.OVER);
@@ -80,7 +80,7 @@ class NoticeBodiesTest {
   }
 
   @Test
-  void theHeadlineSaysWhatIsWorst() {
+  void headlineShowsMostUrgentAlert() {
     Alert lost = Fleets.alert("billing", "primary-lost", Severity.CRITICAL, 9);
 
     assertThat(new Notice(new UUID(0, 7), Occasion.BEGUN, List.of(ALERT, lost)).headline())
@@ -88,7 +88,7 @@ class NoticeBodiesTest {
   }
 
   @Test
-  void anAlertmanagerKnowsItByItsLabels() {
+  void identifiesAlertmanagerAlertByLabels() {
     JsonNode alert = body(ChannelType.ALERTMANAGER, Occasion.STILL_OPEN).path(0);
 
     assertThat(alert.path("labels"))
@@ -100,7 +100,7 @@ class NoticeBodiesTest {
   }
 
   @Test
-  void aWebhookGetsWhatAnAlertmanagerWouldSend() {
+  void webhookUsesAlertmanagerFormat() {
     JsonNode body = body(ChannelType.WEBHOOK, Occasion.BEGUN);
 
     assertThat(body.path("version").asText()).isEqualTo("4");

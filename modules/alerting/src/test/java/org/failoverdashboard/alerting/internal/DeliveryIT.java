@@ -69,7 +69,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two observers at one control database, and receivers that do well or not. */
+/** Tests delivery from two instances to working and failing receivers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeliveryIT {
   private static final Actor ANN = Actor.person("ann");
@@ -190,7 +190,7 @@ class DeliveryIT {
   }
 
   @Test
-  void eachHearsOfItOnceAndOfItsEndOnceWhoeverSends() throws SQLException {
+  void sendsOpeningAndResolutionOnceAcrossInstances() throws SQLException {
     Receiver slack = channel("slack", ChannelType.SLACK);
     Receiver webhook = channel("webhook", ChannelType.WEBHOOK);
     open();
@@ -209,7 +209,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoeverHangsHoldsUpNoOther() throws SQLException {
+  void hangingReceiverDoesNotBlockOthers() throws SQLException {
     Receiver hanging = channel("a-hangs", ChannelType.WEBHOOK);
     hanging.hang();
     Receiver well = channel("b-does-well", ChannelType.WEBHOOK);
@@ -232,7 +232,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whatIsSilencedIsToldOnceSomebodyEndsThat() throws SQLException {
+  void notifiesAfterSilenceEnds() throws SQLException {
     Receiver here = channelOfLongAgo();
     Scope orders = new Scope(List.of("orders"), List.of(), List.of(), List.of(), List.of());
     UUID silence = channels.silence(new SilenceForm(orders, 60, "new disks"), ANN).id();
@@ -256,7 +256,7 @@ class DeliveryIT {
 
   /** Of what is over by then, too. */
   @Test
-  void whoeverWasAwayHearsOnceOfEachThatBeganMeanwhile() throws SQLException {
+  void deliversMissedAlertsOnceAfterReceiverRecovers() throws SQLException {
     Receiver away = channelOfLongAgo();
     away.answerNext(503);
     away.answerNext(503);
@@ -290,7 +290,7 @@ class DeliveryIT {
 
   /** That a node is not ready is over a little after the work on it, and by that alone. */
   @Test
-  void workOnAClusterIsOverWithoutAWordOfWhatItHeldBack() throws SQLException {
+  void dropsSilencedWarningsWhenMaintenanceEnds() throws SQLException {
     String later = "update alert_silence set ends_at = clock_timestamp()";
     Receiver here = channelOfLongAgo();
     worked = List.of(ORDERS);
@@ -309,7 +309,7 @@ class DeliveryIT {
 
   /** They were never told: the lost region was, and its end. */
   @Test
-  void aDayAfterARegionWasLostNobodyHearsOfItsClusters() throws SQLException {
+  void keepsClusterAlertsSuppressedADayAfterRegionFailure() throws SQLException {
     Receiver here = channelOfLongAgo();
     open("region a", "region-lost");
     deliverUntil(() -> here.taken().size() == 1);
@@ -347,7 +347,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whatIsRefusedIsSaidAndComesAgain() throws SQLException {
+  void reportsAndRetriesRejectedNotification() throws SQLException {
     Receiver strict = channel("strict", ChannelType.WEBHOOK);
     strict.answerNext(400);
     open();
@@ -364,7 +364,7 @@ class DeliveryIT {
   /** Somebody cannot write meanwhile: that one notice is not to its taste is no reason to wait. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
-  void whatIsRefusedHoldsUpNoOtherNotice(ChannelType type) throws SQLException {
+  void rejectedNotificationDoesNotBlockOthers(ChannelType type) throws SQLException {
     Receiver strict = channel("strict", type);
     strict.answerNext(400);
     open("orders");
@@ -385,7 +385,7 @@ class DeliveryIT {
   /** What began together is refused together, and somebody waits for the other one. */
   @ParameterizedTest
   @EnumSource(names = {"WEBHOOK", "ALERTMANAGER"})
-  void aKindThatIsRefusedKeepsNoOtherKindBack(ChannelType type) throws SQLException {
+  void rejectedKindDoesNotBlockOtherKinds(ChannelType type) throws SQLException {
     Receiver strict = channel("strict", type);
     strict.refuse("standby-away");
     open("orders", "standby-away", "no-primary");
@@ -406,7 +406,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoeverWantsToBeLeftAloneIs() throws SQLException {
+  void honorsRequestedRetryDelay() throws SQLException {
     Receiver busy = channel("busy", ChannelType.WEBHOOK);
     busy.answerNext(503);
     open("orders");
@@ -423,7 +423,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoeverChangesAChannelNeedNotWaitForWhatItRefused() throws SQLException {
+  void retriesImmediatelyAfterChannelEdit() throws SQLException {
     Receiver strict = channel("strict", ChannelType.WEBHOOK);
     strict.answerNext(400);
     open();
@@ -439,7 +439,7 @@ class DeliveryIT {
   /** What the last address says to a try that began before is no fault of the new one. */
   @ParameterizedTest
   @ValueSource(ints = {200, 503})
-  void whoeverCorrectsAChannelAmidATryHearsNoMoreOfTheLastAddress(int answer) throws SQLException {
+  void discardsOldAddressResultAfterEditDuringDelivery(int answer) throws SQLException {
     Receiver wrong = channel("here", ChannelType.WEBHOOK);
     wrong.hang();
     wrong.answerNext(answer);
@@ -456,7 +456,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoeverSavesAChannelAmidATryIsNotToldTwice() throws SQLException {
+  void sendsNoDuplicateAfterSaveDuringDelivery() throws SQLException {
     Receiver here = channel("here", ChannelType.WEBHOOK);
     here.hang();
     open();
@@ -470,7 +470,7 @@ class DeliveryIT {
 
   /** It would ring the next ones; more of the same would tell nobody anything. */
   @Test
-  void aPagerHearsOnceThatSomebodyHasIt() throws InterruptedException, SQLException {
+  void sendsAcknowledgmentToPagerDutyOnce() throws InterruptedException, SQLException {
     Receiver pager = channel("pager", ChannelType.PAGERDUTY);
     open();
     leaderDeliversUntil(() -> !alerts.open().getFirst().told().isEmpty());
@@ -486,7 +486,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whomTheMailServerLeavesOutIsSaid() throws IOException, SQLException {
+  void reportsRejectedMailRecipients() throws IOException, SQLException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofVirtual()
           .start(() -> MailSenderTest.takeButNotFor("bob", "250 taken", server, new ArrayList<>()));
@@ -502,7 +502,7 @@ class DeliveryIT {
   }
 
   @Test
-  void anAddressThatCannotBeReadHoldsUpNoOther() throws SQLException {
+  void undecryptableChannelDoesNotBlockOthers() throws SQLException {
     channel("closed", ChannelType.WEBHOOK);
     channel("open", ChannelType.WEBHOOK);
     control.execute(
@@ -516,7 +516,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoeverIsNewThereHearsOfWhatIsOpen() throws SQLException {
+  void notifiesNewRecipientOfOpenAlerts() throws SQLException {
     Receiver first = channel("here", ChannelType.WEBHOOK);
     open();
     deliverUntil(() -> first.taken().size() == 1);
@@ -531,7 +531,7 @@ class DeliveryIT {
   }
 
   @Test
-  void aChannelThatHasNothingToTakeOrTookATestIsWellAgain() throws SQLException {
+  void clearsFailuresWhenNothingIsPendingOrTestSucceeds() throws SQLException {
     Receiver receiver = channel("here", ChannelType.WEBHOOK);
     String failed =
         "update alert_channel set failures = 2, trouble = 'The receiver returned HTTP 503'";
@@ -548,7 +548,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whoWouldHearKnowsOfMaintenanceAndOfWhatEverybodyHears() {
+  void recipientPreviewConsidersMaintenanceAndBroadcastAlerts() {
     channel("chat", ChannelType.SLACK);
     channel("pager", ChannelType.WEBHOOK);
     channels.route(List.of(new Route(null, List.of("pager"), false, null)), ANN);
@@ -561,7 +561,7 @@ class DeliveryIT {
   }
 
   @Test
-  void whatBelongsToNoServerIsNotSaved() {
+  void rejectsChannelWithForbiddenAddress() {
     ChannelForm form = new ChannelForm(null, "http://169.254.169.254/x", null, null, null, null);
 
     assertThatThrownBy(() -> channels.save("here", form, ANN))
@@ -570,7 +570,7 @@ class DeliveryIT {
   }
 
   @Test
-  void aTestSaysWhatCameBack() {
+  void testNotificationReportsResponse() {
     Receiver receiver = channel("here", ChannelType.SLACK);
     receiver.answerNext(404);
 
@@ -582,7 +582,7 @@ class DeliveryIT {
 
   /** Whoever keeps alerts until they are over would keep it for ever. */
   @Test
-  void aTestEndsByItself() {
+  void testNotificationResolvesItself() {
     Receiver receiver = channel("here", ChannelType.WEBHOOK);
 
     assertThat(channels.test("here", ANN).taken()).isTrue();

@@ -53,8 +53,7 @@ class HttpSenderTest {
     "500, Later",
     "503, Later"
   })
-  void whatItAnswersSaysWhetherItWouldTakeItLater(int status, String kind)
-      throws InterruptedException {
+  void mapsHttpStatusToDeliveryResult(int status, String kind) throws InterruptedException {
     receiver.answerNext(status);
 
     assertThat(send(receiver.address()).getClass().getSimpleName()).isEqualTo(kind);
@@ -63,8 +62,7 @@ class HttpSenderTest {
   /** In its usual form (RFC 9110, section 10.2.3), and never for longer than ten minutes. */
   @ParameterizedTest
   @CsvSource({"120, 120", ", 0", "86400, 600", "'Sun, 20 Dec 2026 03:00:00 GMT', 0"})
-  void whoeverHasTooMuchToDoSaysForHowLong(@Nullable String wish, int seconds)
-      throws InterruptedException {
+  void readsRetryAfterHeader(@Nullable String wish, int seconds) throws InterruptedException {
     receiver.wish(wish);
     receiver.answerNext(429);
 
@@ -74,7 +72,7 @@ class HttpSenderTest {
   }
 
   @Test
-  void nobodyThereIsSaid() throws InterruptedException {
+  void reportsConnectionFailure() throws InterruptedException {
     String address = receiver.address();
     receiver.close();
 
@@ -86,7 +84,7 @@ class HttpSenderTest {
 
   /** It would be shown to whoever sees the channel, and told to others. */
   @Test
-  void aSecretThatCannotBeSentIsNotQuoted() throws InterruptedException {
+  void omitsInvalidSecretFromError() throws InterruptedException {
     assertThat(send(receiver.address(), "Bearer €42"))
         .isInstanceOfSatisfying(
             Receipt.Refused.class, refused -> assertThat(refused.why()).doesNotContain("42"));
@@ -94,7 +92,7 @@ class HttpSenderTest {
 
   /** Slack's certificate is signed by one of those that Java knows, a company's own by itself. */
   @Test
-  void theAuthoritiesOfJavaAndThoseOfTheCompanyCount(@TempDir Path directory)
+  void trustsDefaultAndPrivateAuthorities(@TempDir Path directory)
       throws GeneralSecurityException, IOException, InterruptedException {
     CertificateAuthority world = CertificateAuthority.in(directory.resolve("world"));
     CertificateAuthority company = CertificateAuthority.in(directory.resolve("company"));

@@ -59,7 +59,7 @@ class MailSenderTest {
   }
 
   @Test
-  void theEndAnswersTheBeginning() throws MessagingException, IOException {
+  void threadsResolutionWithOriginalEmail() throws MessagingException, IOException {
     assertThat(send(Occasion.BEGUN, "")).isInstanceOf(Receipt.Taken.class);
     assertThat(send(Occasion.OVER, "")).isInstanceOf(Receipt.Taken.class);
 
@@ -83,7 +83,7 @@ class MailSenderTest {
 
   /** An end of a line in the headline would begin a header of its own. */
   @Test
-  void textStaysText() throws MessagingException, IOException {
+  void escapesUserTextInSubjectAndBody() throws MessagingException, IOException {
     send(Occasion.BEGUN, "");
 
     MimeMessage mail = server.getReceivedMessages()[0];
@@ -98,7 +98,7 @@ class MailSenderTest {
 
   /** This server offers no encryption. */
   @Test
-  void noPasswordGoesInTheClear() {
+  void neverSendsPasswordWithoutTls() {
     assertThat(send(Occasion.BEGUN, "secret"))
         .isInstanceOfSatisfying(
             Receipt.Later.class, later -> assertThat(later.why()).contains("STARTTLS"));
@@ -111,7 +111,7 @@ class MailSenderTest {
     "nobody, ",
     "bob, 'The mail server accepted the message, but not for bob@example.com'"
   })
-  void whatWasTakenForSomeIsTaken(String unknown, @Nullable String leftOut)
+  void treatsPartialAcceptanceAsDelivered(String unknown, @Nullable String leftOut)
       throws IOException, InterruptedException {
     List<String> heard = new CopyOnWriteArrayList<>();
     try (ServerSocket rude = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -130,7 +130,7 @@ class MailSenderTest {
 
   /** Whoever gave up too early would send it again and again; here that one has less patience. */
   @Test
-  void theAnswerToAWholeMailHasALimitOfItsOwn() throws IOException {
+  void usesSeparateTimeoutForMessageData() throws IOException {
     MailSender hasty =
         new MailSender(
             new NoticeBodies(""), Authorities.known(Optional.empty(), ""), Duration.ofMillis(50));

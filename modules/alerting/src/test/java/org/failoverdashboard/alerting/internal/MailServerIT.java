@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Mail over TLS to a real mail server whose certificate only the company knows. */
+/** Tests TLS delivery to a real mail server with a certificate from a private CA. */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MailServerIT {
@@ -42,7 +42,7 @@ class MailServerIT {
   }
 
   @Test
-  void aMailAndItsPasswordGoEncryptedWhicheverWayTheServerBegins() throws IOException {
+  void encryptsWithStartTlsAndImplicitTls() throws IOException {
     Optional<Path> own = Optional.of(server.certificate());
 
     assertThat(send(server.startTls(), "secret", own)).isInstanceOf(Receipt.Taken.class);
@@ -58,7 +58,7 @@ class MailServerIT {
   }
 
   @Test
-  void nothingGoesToAServerThatNobodyVouchesFor() throws IOException {
+  void sendsNothingToUntrustedServer() throws IOException {
     int before = server.taken().size();
 
     for (String address : List.of(server.startTls(), server.tls())) {
@@ -71,7 +71,7 @@ class MailServerIT {
   }
 
   @Test
-  void aWrongPasswordIsSaid() {
+  void reportsWrongPassword() {
     assertThat(send(server.tls(), "wrong", Optional.of(server.certificate())))
         .isEqualTo(new Receipt.Refused("The mail server rejected the user name or password"));
   }

@@ -81,7 +81,7 @@ class StoredAlertsIT {
   }
 
   @Test
-  void anAlertIsOpenedOnceAcknowledgedOnceAndOver() {
+  void opensAcknowledgesAndResolvesAlertOnce() {
     alerts.change(List.of(LAG), OBSERVER);
     alerts.change(List.of(LAG), OBSERVER);
     Alert alert = only(alerts.open());
@@ -110,7 +110,7 @@ class StoredAlertsIT {
   }
 
   @Test
-  void anotherPersonTakesAnAlertOver() {
+  void anotherUserCanReplaceAcknowledgment() {
     alerts.change(List.of(LAG), OBSERVER);
     Alert alert = only(alerts.open());
     alerts.acknowledge(alert.id(), ANN, "I look");
@@ -125,7 +125,7 @@ class StoredAlertsIT {
 
   /** Who says on an incident that they have it is not asked for its alerts again, nor rung up. */
   @Test
-  void anIncidentAndItsAlertsAreTakenTogether() {
+  void acknowledgesIncidentAndAlertsTogether() {
     Holder ann = new Holder(ANN, time.now());
     AlertKind lost = AlertTable.ROWS.getFirst();
     Hit hit = new Hit("orders", "orders", null, List.of(), "lost");
@@ -149,7 +149,7 @@ class StoredAlertsIT {
   }
 
   @Test
-  void whatWasOpenThenIsToldAsItWasThen() {
+  void returnsHistoricalAlertState() {
     Instant before = time.now().minusMillis(1);
     alerts.change(List.of(LAG), OBSERVER);
     Alert alert = only(alerts.open());
@@ -166,7 +166,7 @@ class StoredAlertsIT {
   }
 
   @Test
-  void whatIsOverMayBeginAgain() {
+  void resolvedAlertCanOpenAgain() {
     alerts.change(List.of(LAG), OBSERVER);
     alerts.change(List.of(new AlertChange.Resolved(only(alerts.open()))), OBSERVER);
     alerts.change(List.of(LAG), OBSERVER);
@@ -176,7 +176,7 @@ class StoredAlertsIT {
   }
 
   @Test
-  void whatCannotBeTakenIsRefused() {
+  void rejectsInvalidAcknowledgment() {
     assertThatThrownBy(() -> alerts.acknowledge(new UUID(0, 0), ANN, "a\u0000b"))
         .isInstanceOf(InvalidInputException.class);
     assertThatThrownBy(() -> alerts.acknowledge(new UUID(0, 0), ANN, "why"))

@@ -24,7 +24,7 @@ class TargetCheckTest {
     "https://example.com/hook?token=x, WEBHOOK, https://example.com",
     "https://hooks.slack.com.example.com/x, WEBHOOK, https://hooks.slack.com.example.com"
   })
-  void anAddressIsEnough(String address, ChannelType type, String shown) {
+  void infersTypeFromAddress(String address, ChannelType type, String shown) {
     ChannelTarget target = TargetCheck.read(form(null, address, null, null));
 
     assertThat(target.type()).isEqualTo(type);
@@ -33,7 +33,7 @@ class TargetCheckTest {
   }
 
   @Test
-  void aMailNeedsWhoGetsIt() {
+  void readsEmailRecipients() {
     ChannelTarget target =
         TargetCheck.read(
             form(null, "smtp://mail.example.com:587", "ann@example.com", "bob@example.com"));
@@ -45,7 +45,7 @@ class TargetCheckTest {
   }
 
   @Test
-  void whatIsKnownNeedNotBeSaid() {
+  void fillsInDefaultAddresses() {
     ChannelForm pager = new ChannelForm("pagerduty", null, "key", null, null, null);
     ChannelForm manager = form("alertmanager", "http://alerts.example.com:9093/", null, null);
 
@@ -73,7 +73,7 @@ class TargetCheckTest {
           -         | smtp://mail.example.com      | -       | c@d   | sender  | must be an address
           -         | smtp://mail.example.com      | a@b     | c d@e | to      | must be an address
           """)
-  void whatIsWrongIsSaid(
+  void reportsInvalidField(
       @Nullable String type,
       @Nullable String address,
       @Nullable String user,
@@ -93,7 +93,7 @@ class TargetCheckTest {
 
   /** What a header cannot hold would come back in a message that quotes the secret. */
   @Test
-  void aSecretThatNoHeaderCanHoldIsRefusedAndNotRepeated() {
+  void rejectsInvalidHeaderSecretWithoutQuotingIt() {
     assertThatThrownBy(() ->
             TargetCheck.read(
                 new ChannelForm(null, "https://example.com", "Bearer €42", null, null, null)))
@@ -117,14 +117,14 @@ class TargetCheckTest {
     "http://127.0.0.1:9093/x, false",
     "http://10.1.2.3/x, false"
   })
-  void nothingIsSentToWhatBelongsToNoServer(String address, boolean refused) {
+  void rejectsForbiddenAddresses(String address, boolean refused) {
     ChannelTarget target = new ChannelTarget(ChannelType.WEBHOOK, address, "", "", "", List.of());
 
     assertThat(NoticeSender.refusal(target).isPresent()).isEqualTo(refused);
   }
 
   @Test
-  void whatIsLeftOutStaysWhileTheServerIsTheSame() {
+  void keepsOmittedFieldsOnlyForSameServer() {
     ChannelTarget before =
         new ChannelTarget(
             ChannelType.EMAIL,

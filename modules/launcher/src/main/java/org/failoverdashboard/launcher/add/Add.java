@@ -23,7 +23,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Start;
 
 /**
- * Implements {@code ./failover add}, which discovers and registers a cluster and reports its failover readiness. For a registered cluster, it applies the options and reports again.
+ * Implements {@code ./failover add}, which discovers and registers a cluster and reports its
+ * failover readiness. For a registered cluster, it applies the options and reports again.
  */
 public final class Add {
   private static final JsonMapper JSON = new JsonMapper();
@@ -31,7 +32,7 @@ public final class Add {
   private static final String CLUSTERS = "/api/v1/clusters";
   private static final String USAGE =
       "Usage: ./failover add HOST[:PORT]. Provide the database password in PGPASSWORD"
-+ " or with --password-file. Run ./failover help to list the options.";
+          + " or with --password-file. Run ./failover help to list the options.";
 
   private static final String LOSE_NOTHING = "lose-nothing";
   private static final String MAX_LOSS = "max-loss-bytes";
@@ -54,15 +55,11 @@ public final class Add {
           "automatic",
           "incomplete");
 
-  /**
- * Options that apply only to a new cluster.
- */
+  /** Options that apply only to a new cluster. */
   private static final List<String> FOR_NEW_ONES =
       List.of("name", "region", "addresses", "user", "database", "password-file");
 
-  /**
- * How long to wait for a readiness result.
- */
+  /** How long to wait for a readiness result. */
   private static final Duration LOOKED_AT = Duration.ofSeconds(90);
 
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -95,9 +92,10 @@ public final class Add {
   }
 
   /**
- * Runs the command.
- * @throws LauncherException if the cluster cannot be added
- */
+   * Runs the command.
+   *
+   * @throws LauncherException if the cluster cannot be added
+   */
   public static void run(List<String> given, Environment environment) {
     Arguments arguments = Arguments.parse(given, OPTIONS);
     if (arguments.words().size() != 1) {
@@ -129,16 +127,13 @@ public final class Add {
     console.say(AddOutput.haproxy(required(program.send("GET", CLUSTERS + "/" + cluster, ""))));
   }
 
-  /**
- * Ignores errors, because a newly added cluster may have no data yet.
- */
+  /** Ignores errors, because a newly added cluster may have no data yet. */
   private JsonNode known(String cluster, String what) {
     return program.send("GET", CLUSTERS + "/" + cluster + "/" + what, "").body();
   }
 
   private JsonNode asked(String cluster) {
-    return console.make(
-        "Checking failover readiness", () -> readiness(cluster));
+    return console.make("Checking failover readiness", () -> readiness(cluster));
   }
 
   private static String losingNothing(String cluster) {
@@ -151,15 +146,13 @@ public final class Add {
     if (given == null && !ProgramSecrets.areIn(data)) {
       throw new LauncherException(
           ("No Failover Dashboard data was found in %s. Specify the directory with"
-+ " --data, or set the admin password in %s.")
+                  + " --data, or set the admin password in %s.")
               .formatted(data, ADMIN_PASSWORD));
     }
     return given == null ? ProgramSecrets.in(data).adminPassword() : given;
   }
 
-  /**
- * Returns the registered cluster that contains this server.
- */
+  /** Returns the registered cluster that contains this server. */
   private Optional<String> clusterOf(Target server) {
     Answer all = program.send("GET", "/api/v1/inventory", "");
     if (all.status() == 401) {
@@ -202,9 +195,7 @@ public final class Add {
     return cluster;
   }
 
-  /**
- * Updates the given fields of a resource and keeps the others.
- */
+  /** Updates the given fields of a resource and keeps the others. */
   private void change(String what, ObjectNode wanted) {
     String path = CLUSTERS + "/" + what;
     Answer known = program.send("GET", path, "");
@@ -237,17 +228,15 @@ public final class Add {
     if (!found.path("complete").asBoolean() && !incomplete) {
       throw new LauncherException(
           "Nothing was added because a server is missing or unreachable. Fix the"
-+ " problem and run the command again, or use --incomplete on to add only the"
-+ " servers that were found.\n\n"
+              + " problem and run the command again, or use --incomplete on to add only the"
+              + " servers that were found.\n\n"
               + admission());
     }
     required(program.send("POST", CLUSTERS, cluster(found, password)));
     return found.path("cluster").path("name").asText();
   }
 
-  /**
- * Detects a new server, or another address, of a cluster that is already registered.
- */
+  /** Detects a new server, or another address, of a cluster that is already registered. */
   private void refuseKnown(Target server) {
     clusterOf(server)
         .ifPresent(cluster -> {
@@ -267,9 +256,7 @@ public final class Add {
     return cluster.toString();
   }
 
-  /**
- * Returns the policy fields that the options set.
- */
+  /** Returns the policy fields that the options set. */
   private static ObjectNode policy(Arguments arguments, boolean losesNothing) {
     ObjectNode policy = JSON.createObjectNode();
     if (arguments.options().containsKey("automatic")) {
@@ -278,7 +265,8 @@ public final class Add {
     String profile = arguments.options().get(PROFILE);
     if (profile != null) {
       if (!PROFILES.contains(profile)) {
-        throw new LauncherException("--profile must be " + String.join(" or ", PROFILES) + ", not " + profile);
+        throw new LauncherException(
+            "--profile must be " + String.join(" or ", PROFILES) + ", not " + profile);
       }
       policy.put(PROFILE, profile);
     }
@@ -300,9 +288,7 @@ public final class Add {
     return Long.parseLong(text);
   }
 
-  /**
- * Returns the region from the options, or the only existing region.
- */
+  /** Returns the region from the options, or the only existing region. */
   private Optional<String> region() {
     String given = arguments.options().get("region");
     List<String> all =
@@ -313,9 +299,7 @@ public final class Add {
             : List.of(given);
     if (all.size() != 1 && regions.isEmpty()) {
       throw new LauncherException(
-          "Specify the servers' region with --region CODE, such as eu-central-1. Region"
-+ " codes of the major clouds are built in. Create others under Inventory > New"
-+ " region."
+          "Specify the servers' region with --region CODE, such as eu-central-1. Region codes of the major clouds are built in. Create others under Inventory."
               + (all.isEmpty() ? "" : " Existing regions: " + String.join(", ", all)));
     }
     return all.size() == 1 ? Optional.of(all.getFirst()) : Optional.empty();
@@ -329,9 +313,7 @@ public final class Add {
     return arguments.option("database", "postgres");
   }
 
-  /**
- * Returns the setup instructions for the database role and pg_hba.conf.
- */
+  /** Returns the setup instructions for the database role and pg_hba.conf. */
   private String admission() {
     Map<String, String> asked =
         Map.of(
@@ -349,9 +331,7 @@ public final class Add {
     return AddOutput.admission(required(program.send("GET", "/api/v1/admission" + query, "")));
   }
 
-  /**
- * Waits for a readiness check that started after the last change.
- */
+  /** Waits for a readiness check that started after the last change. */
   private JsonNode readiness(String cluster) {
     String path = CLUSTERS + "/" + cluster + "/readiness";
     long limit = environment.time().nanoTime() + LOOKED_AT.toNanos();

@@ -10,9 +10,7 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
-/**
- * Formats API responses as terminal output for {@code ./failover add}.
- */
+/** Formats API responses as terminal output for {@code ./failover add}. */
 final class AddOutput {
   private static final String SWITCHED_OFF = "automatic-failover-off";
   private static final String LOSS = "loss-not-allowed";
@@ -42,9 +40,7 @@ final class AddOutput {
         .collect(Collectors.joining("\n"));
   }
 
-  /**
- * Formats a problem details document.
- */
+  /** Formats a problem details document. */
   static String refused(JsonNode problem) {
     String errors =
         problem
@@ -79,9 +75,7 @@ final class AddOutput {
         .formatted(admission.path("sql").asText().indent(2), admission.path("command").asText());
   }
 
-  /**
- * Reports a failed primary, in which case readiness is not checked.
- */
+  /** Reports a failed primary, in which case readiness is not checked. */
   static Optional<String> lost(String cluster, JsonNode status) {
     JsonNode diagnosis = status.path("diagnosis");
     return LOST.contains(diagnosis.path("kind").asText())
@@ -92,22 +86,20 @@ final class AddOutput {
   }
 
   /**
- * @param explained the decision that a primary failure would cause now
- */
+   * @param explained the decision that a primary failure would cause now
+   */
   static String of(String cluster, JsonNode readiness, JsonNode explained, Target target) {
     if (readiness.path("ready").isNull()) {
       return cluster
           + " is monitored, but its readiness has not been checked yet. Run this again in"
-+ " a minute.";
+          + " a minute.";
     }
     Stream<String> findings = readiness.path("findings").valueStream().map(AddOutput::finding);
     return Stream.concat(findings, Stream.of(conclusion(cluster, readiness, explained, target)))
         .collect(Collectors.joining("\n\n"));
   }
 
-  /**
- * Returns the cluster's server lines for an HAProxy configuration.
- */
+  /** Returns the cluster's server lines for an HAProxy configuration. */
   static String haproxy(JsonNode cluster) {
     String name = cluster.path("name").asText();
     return cluster
@@ -148,13 +140,13 @@ final class AddOutput {
             + " --automatic on"
         : cluster
             + " is monitored, but would not fail over automatically. Fix the blocking"
-+ " problems listed above, then run this again."
+            + " problems listed above, then run this again."
             + (forbidding.contains(LOSS) ? choice(target) : "");
   }
 
   /**
- * Reports temporary blocks, such as a cooldown or the circuit breaker, which are not findings.
- */
+   * Reports temporary blocks, such as a cooldown or the circuit breaker, which are not findings.
+   */
   private static String whenReady(JsonNode explained) {
     JsonNode decision = explained.path("decision");
     if (!decision.path("outcome").asText().equals(Outcome.REFUSE.name())) {

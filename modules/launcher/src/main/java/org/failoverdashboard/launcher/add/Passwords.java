@@ -9,7 +9,8 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * Reads the database password from a file, the environment or a prompt. It is never an argument, because other local users can see arguments.
+ * Reads the database password from a file, the environment or a prompt. It is never an argument,
+ * because other local users can see arguments.
  */
 final class Passwords {
   private static final String VARIABLE = "PGPASSWORD";
@@ -54,7 +55,10 @@ final class Passwords {
       return password;
     } catch (IOException e) {
       throw new LauncherException(
-          "The password cannot be read from " + file + ". Check that the file exists and is readable.", e);
+          "The password cannot be read from "
+              + file
+              + ". Check that the file exists and is readable.",
+          e);
     }
   }
 }

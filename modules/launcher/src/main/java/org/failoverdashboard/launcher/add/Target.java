@@ -3,9 +3,7 @@ package org.failoverdashboard.launcher.add;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.failoverdashboard.launcher.LauncherException;
 
-/**
- * The host and port of a PostgreSQL server, as given on the command line.
- */
+/** The host and port of a PostgreSQL server, as given on the command line. */
 record Target(String host, int port) {
   private static final int POSTGRESQL = 5432;
 
@@ -21,16 +19,12 @@ record Target(String host, int port) {
         : new Target(text.substring(0, colon), Integer.parseInt(port));
   }
 
-  /**
- * Returns the address of an inventory node.
- */
+  /** Returns the address of an inventory node. */
   static Target at(JsonNode node) {
     return new Target(node.path("host").asText(), node.path("port").asInt(POSTGRESQL));
   }
 
-  /**
- * Whether an inventory node has this address.
- */
+  /** Whether an inventory node has this address. */
   boolean isAt(JsonNode node) {
     Target other = at(node);
     return other.host.equalsIgnoreCase(host) && other.port == port;

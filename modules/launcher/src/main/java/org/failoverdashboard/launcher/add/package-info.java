@@ -1,4 +1,2 @@
-/**
- * Implements {@code ./failover add}, which discovers and registers a cluster.
- */
+/** Implements {@code ./failover add}, which discovers and registers a cluster. */
 package org.failoverdashboard.launcher.add;

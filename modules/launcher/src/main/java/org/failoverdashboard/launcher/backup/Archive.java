@@ -16,9 +16,7 @@ import java.util.zip.ZipFile;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.secrets.Sha256;
 
-/**
- * Reads and verifies a backup file.
- */
+/** Reads and verifies a backup file. */
 final class Archive implements AutoCloseable {
   private final Path file;
   private final ZipFile zip;
@@ -31,8 +29,8 @@ final class Archive implements AutoCloseable {
   }
 
   /**
- * @throws LauncherException if the file is unreadable, not a backup, or from a newer version
- */
+   * @throws LauncherException if the file is unreadable, not a backup, or from a newer version
+   */
   static Archive open(Path file) {
     if (!Files.isReadable(file)) {
       throw new LauncherException("There is no backup " + file + ", or it cannot be read.");
@@ -74,9 +72,10 @@ final class Archive implements AutoCloseable {
   }
 
   /**
- * Verifies the checksum of every table.
- * @throws LauncherException if a table is missing or corrupt
- */
+   * Verifies the checksum of every table.
+   *
+   * @throws LauncherException if a table is missing or corrupt
+   */
   void verify() {
     for (Manifest.Table table : manifest.tables()) {
       try (DigestInputStream in = new DigestInputStream(rows(table), Sha256.digest())) {
@@ -91,9 +90,7 @@ final class Archive implements AutoCloseable {
     }
   }
 
-  /**
- * Returns a table's rows in {@code COPY} text format.
- */
+  /** Returns a table's rows in {@code COPY} text format. */
   InputStream rows(Manifest.Table table) throws IOException {
     ZipEntry entry = zip.getEntry(ArchiveWriter.TABLES + table.name());
     if (entry == null) {

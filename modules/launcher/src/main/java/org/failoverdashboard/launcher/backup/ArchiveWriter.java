@@ -25,7 +25,8 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.postgresql.PGConnection;
 
 /**
- * Writes a backup as a ZIP file with one entry per table, followed by the manifest. The file gets its final name only after it is flushed to disk.
+ * Writes a backup as a ZIP file with one entry per table, followed by the manifest. The file gets
+ * its final name only after it is flushed to disk.
  */
 final class ArchiveWriter implements AutoCloseable {
   static final String MANIFEST = "manifest.json";
@@ -67,9 +68,7 @@ final class ArchiveWriter implements AutoCloseable {
         table, columns, rows, HexFormat.of().formatHex(digest.digest()), partitions);
   }
 
-  /**
- * Writes the manifest, flushes the file and renames it.
- */
+  /** Writes the manifest, flushes the file and renames it. */
   void finish(Manifest manifest) throws IOException {
     zip.putNextEntry(new ZipEntry(MANIFEST));
     zip.write(new JsonMapper().writerWithDefaultPrettyPrinter().writeValueAsBytes(manifest));
@@ -94,9 +93,7 @@ final class ArchiveWriter implements AutoCloseable {
     return '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /**
- * Keeps the ZIP stream open when a table's stream is closed.
- */
+  /** Keeps the ZIP stream open when a table's stream is closed. */
   private static final class Open extends FilterOutputStream {
     Open(OutputStream out) {
       super(out);

@@ -19,7 +19,8 @@ import org.failoverdashboard.launcher.Start;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@code ./failover backup}, which writes the control database to a file and verifies it with a test restore.
+ * Implements {@code ./failover backup}, which writes the control database to a file and verifies it
+ * with a test restore.
  */
 public final class Backup {
   private Backup() {}
@@ -60,16 +61,19 @@ public final class Backup {
     }
   }
 
-  /**
- * Replaces an earlier backup only after the new one is complete.
- */
+  /** Replaces an earlier backup only after the new one is complete. */
   private static void name(Path untried, Path file) {
     try {
       Files.move(
           untried, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       throw new LauncherException(
-          "The backup is in " + untried + " and cannot be renamed to " + file + ": " + e.getMessage(),
+          "The backup is in "
+              + untried
+              + " and cannot be renamed to "
+              + file
+              + ": "
+              + e.getMessage(),
           e);
     }
   }
@@ -82,14 +86,14 @@ public final class Backup {
   }
 
   /**
- * @param proof the result of the test restore; null if it was skipped
- */
+   * @param proof the result of the test restore; null if it was skipped
+   */
   static String told(Path file, Manifest manifest, @Nullable InventoryProof proof) {
     String chain =
         manifest.chainHolds()
             ? "Every hash chain is intact"
             : "THE HISTORY WAS CHANGED before the backup. Run ./failover verify-history"
-+ " to find the first broken event";
+                + " to find the first broken event";
     return """
     %s contains %,d rows of %,d tables as of %s, including %,d events%s.
     %s. Store this checkpoint elsewhere:
@@ -111,9 +115,7 @@ public final class Backup {
             difference(proof));
   }
 
-  /**
- * Only a warning, because a new term's event is recorded just after the term is stored.
- */
+  /** Only a warning, because a new term's event is recorded just after the term is stored. */
   private static String difference(@Nullable InventoryProof proof) {
     Difference first = proof == null ? null : proof.first();
     return first == null

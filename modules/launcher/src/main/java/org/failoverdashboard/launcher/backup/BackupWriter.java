@@ -13,9 +13,7 @@ import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.events.ChainReport;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Writes a consistent snapshot of a running control database to a backup file.
- */
+/** Writes a consistent snapshot of a running control database to a backup file. */
 final class BackupWriter {
   private final DataSource control;
 
@@ -24,8 +22,8 @@ final class BackupWriter {
   }
 
   /**
- * @param now the timestamp for the manifest
- */
+   * @param now the timestamp for the manifest
+   */
   Manifest write(Path file, Instant now) throws SQLException, IOException {
     try (ArchiveWriter archive = new ArchiveWriter(file);
         Connection connection = control.getConnection()) {
@@ -60,8 +58,9 @@ final class BackupWriter {
   }
 
   /**
- * Starts a snapshot transaction with fixed output formats. The settings are transaction-local, so that they work through a connection pooler.
- */
+   * Starts a snapshot transaction with fixed output formats. The settings are transaction-local, so
+   * that they work through a connection pooler.
+   */
   static void beginSnapshot(Connection connection) throws SQLException {
     connection.setAutoCommit(false);
     connection.setReadOnly(true);

@@ -10,13 +10,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Reads the tables, columns and partitions of a control database from its system catalog.
- */
+/** Reads the tables, columns and partitions of a control database from its system catalog. */
 final class Catalog {
-  /**
- * Excluded because a restore recreates it.
- */
+  /** Excluded because a restore recreates it. */
   private static final String MIGRATIONS = "flyway_schema_history";
 
   private final Connection connection;
@@ -25,9 +21,7 @@ final class Catalog {
     this.connection = connection;
   }
 
-  /**
- * Returns the tables in foreign key order, without their partitions.
- */
+  /** Returns the tables in foreign key order, without their partitions. */
   List<String> tables() throws SQLException {
     Set<String> left =
         new TreeSet<>(
@@ -56,9 +50,7 @@ final class Catalog {
     return ordered;
   }
 
-  /**
- * Ignores deferred constraints, which do not affect the load order.
- */
+  /** Ignores deferred constraints, which do not affect the load order. */
   private List<String> referredTo(String table) throws SQLException {
     return texts(
         """
@@ -68,9 +60,7 @@ final class Catalog {
         table);
   }
 
-  /**
- * Returns the non-generated columns in order.
- */
+  /** Returns the non-generated columns in order. */
   List<String> columns(String table) throws SQLException {
     return texts(
         """
@@ -87,9 +77,7 @@ final class Catalog {
         table);
   }
 
-  /**
- * Returns the identity columns.
- */
+  /** Returns the identity columns. */
   List<String> identities(String table) throws SQLException {
     return texts(
         """

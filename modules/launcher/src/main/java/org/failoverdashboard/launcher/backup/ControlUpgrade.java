@@ -12,15 +12,17 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Upgrades the embedded control database to the current PostgreSQL major version by backup and restore.
+ * Upgrades the embedded control database to the current PostgreSQL major version by backup and
+ * restore.
  */
 public final class ControlUpgrade {
   private ControlUpgrade() {}
 
   /**
- * Upgrades the database unless it is already current.
- * @param cache holds the PostgreSQL binaries of the previous release
- */
+   * Upgrades the database unless it is already current.
+   *
+   * @param cache holds the PostgreSQL binaries of the previous release
+   */
   public static void run(ProgramSettings settings, Environment environment, BinaryCache cache) {
     EarlierControl.find(settings, cache)
         .ifPresent(earlier ->
@@ -43,7 +45,8 @@ public final class ControlUpgrade {
       }
     } catch (SQLException | IOException e) {
       throw new LauncherException(
-          "The control database upgrade failed and the database is unchanged: " + e.getMessage(), e);
+          "The control database upgrade failed and the database is unchanged: " + e.getMessage(),
+          e);
     }
   }
 }

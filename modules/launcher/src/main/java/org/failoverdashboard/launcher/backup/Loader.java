@@ -20,18 +20,12 @@ import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.MigrationVersion;
 import org.postgresql.PGConnection;
 
-/**
- * Loads a backup into an empty database in a single transaction.
- */
+/** Loads a backup into an empty database in a single transaction. */
 final class Loader {
-  /**
- * Append-only, and already empty in a new database.
- */
+  /** Append-only, and already empty in a new database. */
   private static final String EVENTS = "event";
 
-  /**
- * Modifies the restored rows before the transaction commits.
- */
+  /** Modifies the restored rows before the transaction commits. */
   @FunctionalInterface
   interface Amendment {
     void amend(Connection connection) throws SQLException;
@@ -48,9 +42,11 @@ final class Loader {
   }
 
   /**
- * Creates the backup's schema version, loads the rows and verifies the hash chains.
- * @throws LauncherException if the target is not empty, the backup is from a newer version, or verification fails
- */
+   * Creates the backup's schema version, loads the rows and verifies the hash chains.
+   *
+   * @throws LauncherException if the target is not empty, the backup is from a newer version, or
+   *     verification fails
+   */
   void load(Amendment amendment) throws SQLException, IOException {
     requireEmpty();
     requireKnownVersion();
@@ -103,9 +99,7 @@ final class Loader {
     }
   }
 
-  /**
- * A partition's name ends with its start date.
- */
+  /** A partition's name ends with its start date. */
   private static void makePartitions(Connection connection, Manifest.Table table)
       throws SQLException {
     for (String partition : table.partitions()) {
@@ -128,14 +122,13 @@ final class Loader {
       long copied = connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, rows);
       if (copied != table.rows()) {
         throw new LauncherException(
-            "Row count mismatch in table %s: restored %,d of %,d.".formatted(table.name(), copied, table.rows()));
+            "Row count mismatch in table %s: restored %,d of %,d."
+                .formatted(table.name(), copied, table.rows()));
       }
     }
   }
 
-  /**
- * Advances identity sequences past the restored values.
- */
+  /** Advances identity sequences past the restored values. */
   private static void numberOn(Connection connection, Manifest.Table table) throws SQLException {
     for (String column : new Catalog(connection).identities(table.name())) {
       Sql.execute(

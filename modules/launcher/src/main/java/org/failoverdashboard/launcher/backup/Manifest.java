@@ -6,6 +6,7 @@ import java.util.List;
 
 /**
  * Describes the contents of a backup, so that it can be validated before a restore.
+ *
  * @param format the file format version; incremented when older versions cannot read it
  * @param takenAt ISO-8601
  * @param schemaVersion the last applied migration
@@ -28,10 +29,11 @@ public record Manifest(
   static final int FORMAT = 1;
 
   /**
- * Describes one table in {@code COPY} text format.
- * @param sha256 the checksum of the data, in lower-case hexadecimal
- * @param partitions the partition names, if any
- */
+   * Describes one table in {@code COPY} text format.
+   *
+   * @param sha256 the checksum of the data, in lower-case hexadecimal
+   * @param partitions the partition names, if any
+   */
   @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
   public record Table(
       String name, List<String> columns, long rows, String sha256, List<String> partitions) {}
@@ -40,9 +42,7 @@ public record Manifest(
     tables = List.copyOf(tables);
   }
 
-  /**
- * Whether the backup has this column. Newer migrations run only after the rows are loaded.
- */
+  /** Whether the backup has this column. Newer migrations run only after the rows are loaded. */
   boolean has(String table, String column) {
     return tables.stream()
         .anyMatch(each -> each.name().equals(table) && each.columns().contains(column));

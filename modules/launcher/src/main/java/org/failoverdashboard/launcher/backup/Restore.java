@@ -18,9 +18,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 import org.flywaydb.core.Flyway;
 
-/**
- * Implements {@code ./failover restore}, which restores a backup and pauses every cluster.
- */
+/** Implements {@code ./failover restore}, which restores a backup and pauses every cluster. */
 public final class Restore {
   private Restore() {}
 

@@ -18,17 +18,14 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Pauses all automatic actions in a restored database, because its terms and primaries may be out of date. An operator must resume each cluster.
+ * Pauses all automatic actions in a restored database, because its terms and primaries may be out
+ * of date. An operator must resume each cluster.
  */
 final class RestorePause implements Loader.Amendment {
-  /**
- * A restore runs locally, without a signed-in user.
- */
+  /** A restore runs locally, without a signed-in user. */
   private static final Actor BY = Actor.person("./failover restore");
 
-  /**
- * Timed pauses are replaced, because they would resume a cluster without a review.
- */
+  /** Timed pauses are replaced, because they would resume a cluster without a review. */
   private static final String END_PAUSES_FOR_A_TIME =
       """
       update cluster set paused = false, paused_until = null where paused_until is not null
@@ -43,18 +40,14 @@ final class RestorePause implements Loader.Amendment {
        where not paused returning name\
       """;
 
-  /**
- * A pause alone does not stop a failover that has recorded its intent to promote.
- */
+  /** A pause alone does not stop a failover that has recorded its intent to promote. */
   private static final String END_FAILOVERS =
       """
       update failover set state = 'ABANDONED', ended_at = ?, reason = ? where state = 'RUNNING'
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /**
- * Skips expired operations, and those whose failover records the outcome.
- */
+  /** Skips expired operations, and those whose failover records the outcome. */
   private static final String END_ORDERS =
       """
       update operation set ended_at = ?, ended_as = 'ABANDONED', outcome = ?
@@ -63,14 +56,10 @@ final class RestorePause implements Loader.Amendment {
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /**
- * A switchover to another cluster does not expire once it has started.
- */
+  /** A switchover to another cluster does not expire once it has started. */
   private static final String BEGUN = "or successor is not null and step is not null";
 
-  /**
- * Scheduled switchovers would otherwise run when they become due.
- */
+  /** Scheduled switchovers would otherwise run when they become due. */
   private static final String END_APPOINTMENTS =
       """
       update appointment set ended_at = ?, ended_as = 'CALLED_OFF', outcome = ?
@@ -78,9 +67,7 @@ final class RestorePause implements Loader.Amendment {
       returning (select name from cluster where cluster.id = cluster_id)\
       """;
 
-  /**
- * A paused evacuation keeps its region closed. An operator decides whether to continue.
- */
+  /** A paused evacuation keeps its region closed. An operator decides whether to continue. */
   private static final String HOLD_MOVES =
       "update region_move set held = true where ended_at is null and not held returning id::text";
 
@@ -96,15 +83,17 @@ final class RestorePause implements Loader.Amendment {
   }
 
   /**
- * Pauses all clusters and region moves, and abandons running and scheduled operations, before the restore commits. The schema is still that of the backup.
- */
+   * Pauses all clusters and region moves, and abandons running and scheduled operations, before the
+   * restore commits. The schema is still that of the backup.
+   */
   @Override
   public void amend(Connection connection) throws SQLException {
     // Uses the database's precision, so that the events match the rows.
     Instant at = time.now().truncatedTo(ChronoUnit.MICROS);
     OffsetDateTime now = at.atOffset(ZoneOffset.UTC);
     String from = "restored from a backup of " + manifest.takenAt();
-    String old = from + ": the term and primary may be out of date; check them, then resume the cluster";
+    String old =
+        from + ": the term and primary may be out of date; check them, then resume the cluster";
     String over = from + ": unfinished operations are not resumed";
     events.clear();
     told(at, "system", "system.restored", from, Map.of("ends", manifest.ends()));
@@ -125,9 +114,7 @@ final class RestorePause implements Loader.Amendment {
     }
   }
 
-  /**
- * Records the changes as history events.
- */
+  /** Records the changes as history events. */
   void tell(DataSource control) throws SQLException {
     new StandaloneHistory(control, "restore", time).append(events);
   }

@@ -18,9 +18,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 import org.flywaydb.core.Flyway;
 
-/**
- * Verifies a backup by restoring it into a temporary PostgreSQL server.
- */
+/** Verifies a backup by restoring it into a temporary PostgreSQL server. */
 final class ScratchServer {
   private static final String PASSWORD = "scratch";
 
@@ -52,9 +50,7 @@ final class ScratchServer {
     }
   }
 
-  /**
- * Migrates the schema as a real restore does, then compares the inventory with its events.
- */
+  /** Migrates the schema as a real restore does, then compares the inventory with its events. */
   static InventoryProof proof(DataSource restored) throws SQLException {
     Flyway.configure().dataSource(restored).load().migrate();
     return StandaloneHistory.proveInventory(restored);

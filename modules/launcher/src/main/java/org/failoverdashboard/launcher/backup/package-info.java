@@ -1,5 +1,8 @@
 /**
  * Implements {@code ./failover backup} and {@code restore} for the control database.
- * <p>{@link org.failoverdashboard.launcher.backup.BackupWriter} writes an {@link org.failoverdashboard.launcher.backup.Archive}, and {@link org.failoverdashboard.launcher.backup.Loader} loads it into an empty database.
+ *
+ * <p>{@link org.failoverdashboard.launcher.backup.BackupWriter} writes an {@link
+ * org.failoverdashboard.launcher.backup.Archive}, and {@link
+ * org.failoverdashboard.launcher.backup.Loader} loads it into an empty database.
  */
 package org.failoverdashboard.launcher.backup;

@@ -10,8 +10,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Builds the Kubernetes Service and EndpointSlice that route to a cluster's primary (kubernetes.io, "Services without selectors").
- * @param id the time-ordered cluster id; a cluster that is added again has a higher id and restarts its terms
+ * Builds the Kubernetes Service and EndpointSlice that route to a cluster's primary (kubernetes.io,
+ * "Services without selectors").
+ *
+ * @param id the time-ordered cluster id; a cluster that is added again has a higher id and restarts
+ *     its terms
  * @param term increases with every new primary
  */
 record Primary(String cluster, String id, long term, String node, InetAddress address, int port) {
@@ -21,15 +24,11 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
   private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
   static final int POSTGRES = 5432;
 
-  /**
- * The EndpointSlice fields that affect clients.
- */
+  /** The EndpointSlice fields that affect clients. */
   private static final List<String> NOTICED =
       List.of("/addressType", "/endpoints/0/addresses/0", "/ports/0/port");
 
-  /**
- * Adds a prefix, because a Service name must start with a letter.
- */
+  /** Adds a prefix, because a Service name must start with a letter. */
   String service() {
     return "postgres-" + cluster;
   }
@@ -56,9 +55,7 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
     return slice;
   }
 
-  /**
- * Compresses IPv6 zeros (RFC 5952, 4.2), which Kubernetes requires and Java does not do.
- */
+  /** Compresses IPv6 zeros (RFC 5952, 4.2), which Kubernetes requires and Java does not do. */
   private String canonicalAddress() {
     String written = address.getHostAddress();
     return ZEROS
@@ -73,9 +70,7 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
     return run.group().chars().filter(letter -> letter == '0').count();
   }
 
-  /**
- * Whether the slice already routes to this primary or to a newer one.
- */
+  /** Whether the slice already routes to this primary or to a newer one. */
   boolean needsNoChangeOf(JsonNode slice) {
     JsonNode written = slice.path("metadata").path("annotations");
     int later = written.path(CLUSTER).asText().compareTo(id);
@@ -89,25 +84,19 @@ record Primary(String cluster, String id, long term, String node, InetAddress ad
                 .allMatch(place -> slice.at(place).asText().equals(ours.at(place).asText()));
   }
 
-  /**
- * Returns a replacement that Kubernetes rejects if the slice has changed since it was read.
- */
+  /** Returns a replacement that Kubernetes rejects if the slice has changed since it was read. */
   ObjectNode sliceAfter(JsonNode slice) {
     ObjectNode next = newSlice();
     next.withObject("metadata").put("resourceVersion", version(slice));
     return next;
   }
 
-  /**
- * The address type is immutable, so a change requires a new slice.
- */
+  /** The address type is immutable, so a change requires a new slice. */
   boolean isOfOtherTypeThan(JsonNode slice) {
     return !slice.path("addressType").equals(newSlice().path("addressType"));
   }
 
-  /**
- * Returns options that delete the slice only if it is unchanged.
- */
+  /** Returns options that delete the slice only if it is unchanged. */
   static ObjectNode removalOf(JsonNode slice) {
     ObjectNode options =
         JSON.createObjectNode().put("apiVersion", "v1").put("kind", "DeleteOptions");

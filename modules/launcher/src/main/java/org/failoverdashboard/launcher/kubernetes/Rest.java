@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.network.Authorities;
 
 /**
- * A JSON REST client that authenticates with a bearer token from a file. The file is read for each request, because Kubernetes rotates the token.
+ * A JSON REST client that authenticates with a bearer token from a file. The file is read for each
+ * request, because Kubernetes rotates the token.
  */
 final class Rest {
   private static final JsonMapper JSON = new JsonMapper();
@@ -27,8 +28,8 @@ final class Rest {
   private final Path token;
 
   /**
- * @param authorities a PEM file with additional CA certificates
- */
+   * @param authorities a PEM file with additional CA certificates
+   */
   Rest(URI base, Path token, Optional<Path> authorities) {
     this.http =
         HttpClient.newBuilder()
@@ -40,9 +41,10 @@ final class Rest {
   }
 
   /**
- * Returns a resource, or empty on HTTP 404.
- * @throws IOException if the request fails
- */
+   * Returns a resource, or empty on HTTP 404.
+   *
+   * @throws IOException if the request fails
+   */
   Optional<JsonNode> get(String path) throws IOException {
     HttpResponse<String> answer = exchange("GET", path, "");
     return answer.statusCode() == 404
@@ -51,10 +53,11 @@ final class Rest {
   }
 
   /**
- * Modifies a resource.
- * @return false on a concurrent modification (HTTP 409)
- * @throws IOException if the request fails
- */
+   * Modifies a resource.
+   *
+   * @return false on a concurrent modification (HTTP 409)
+   * @throws IOException if the request fails
+   */
   boolean change(String method, String path, JsonNode document) throws IOException {
     HttpResponse<String> answer = exchange(method, path, document.toString());
     if (answer.statusCode() == 409) {
@@ -87,6 +90,7 @@ final class Rest {
       return answer.body();
     }
     throw new IOException(
-        "%s returned HTTP %d: %s".formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
+        "%s returned HTTP %d: %s"
+            .formatted(answer.uri(), answer.statusCode(), answer.body().strip()));
   }
 }

@@ -22,19 +22,17 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /**
  * Maintains a Kubernetes Service that routes to the primary of each monitored cluster.
- * <p>It runs next to every instance, because any instance can fail together with a primary. Each endpoint carries its term, so a stale writer cannot route clients back to a former primary.
+ *
+ * <p>It runs next to every instance, because any instance can fail together with a primary. Each
+ * endpoint carries its term, so a stale writer cannot route clients back to a former primary.
  */
 public final class Services {
   private static final Duration ROUND = Duration.ofSeconds(1);
 
-  /**
- * Endpoints are checked again after this many rounds, in case they were deleted.
- */
+  /** Endpoints are checked again after this many rounds, in case they were deleted. */
   private static final int ROUNDS = 60;
 
-  /**
- * The pod's service account credentials (kubernetes.io, "Service Accounts").
- */
+  /** The pod's service account credentials (kubernetes.io, "Service Accounts"). */
   private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
   private final Rest program;
@@ -43,11 +41,11 @@ public final class Services {
   private final Map<String, Primary> written = new HashMap<>();
 
   /**
- * @param program the URL of a Failover Dashboard instance
- * @param key a file with an API key that can view the clusters
- * @param kubernetes the URL of the Kubernetes API
- * @param account the service account directory with token, ca.crt and namespace
- */
+   * @param program the URL of a Failover Dashboard instance
+   * @param key a file with an API key that can view the clusters
+   * @param kubernetes the URL of the Kubernetes API
+   * @param account the service account directory with token, ca.crt and namespace
+   */
   public Services(URI program, Path key, URI kubernetes, Path account) throws IOException {
     this.program = new Rest(program, key, Optional.empty());
     this.kubernetes =
@@ -58,9 +56,7 @@ public final class Services {
     this.namespace = Files.readString(account.resolve("namespace")).strip();
   }
 
-  /**
- * Runs until the process is terminated.
- */
+  /** Runs until the process is terminated. */
   public static void run(List<String> given, Environment environment) {
     Arguments arguments = Arguments.parse(given, Set.of("key-file"));
     String key = arguments.option("key-file", "");
@@ -68,7 +64,7 @@ public final class Services {
     if (!arguments.words().isEmpty() || key.isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover services --key-file FILE. The file must contain an API key"
-+ " with permission to view the clusters.");
+              + " with permission to view the clusters.");
     }
     if (host.isEmpty()) {
       throw new LauncherException(
@@ -80,7 +76,8 @@ public final class Services {
     try {
       new Services(environment.http(), Path.of(key), kubernetes, ACCOUNT).goOn(environment);
     } catch (IOException e) {
-      throw new LauncherException("Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
+      throw new LauncherException(
+          "Cannot read " + ACCOUNT + ". Mount the service account token in the pod.", e);
     }
   }
 
@@ -99,9 +96,10 @@ public final class Services {
   }
 
   /**
- * Routes each Service to its cluster's current primary.
- * @return a message for each change or failure
- */
+   * Routes each Service to its cluster's current primary.
+   *
+   * @return a message for each change or failure
+   */
   public List<String> follow() {
     List<String> news = new ArrayList<>();
     try {
@@ -124,8 +122,9 @@ public final class Services {
   }
 
   /**
- * Checks the node's state, because the former primary is still listed at the start of a new term. A primary in maintenance receives traffic, as it does from load balancers.
- */
+   * Checks the node's state, because the former primary is still listed at the start of a new term.
+   * A primary in maintenance receives traffic, as it does from load balancers.
+   */
   private static boolean takesWrites(JsonNode cluster) {
     for (JsonNode node : cluster.path("nodes")) {
       if (node.path("name").equals(cluster.path("primary"))) {
@@ -173,18 +172,14 @@ public final class Services {
     }
   }
 
-  /**
- * Picks the lowest address, so that all instances choose the same one.
- */
+  /** Picks the lowest address, so that all instances choose the same one. */
   private static InetAddress address(String host) throws IOException {
     return Stream.of(InetAddress.getAllByName(host))
         .min(Comparator.comparing(InetAddress::getHostAddress))
         .orElseThrow();
   }
 
-  /**
- * Returns false if the write must be retried in the next round.
- */
+  /** Returns false if the write must be retried in the next round. */
   private boolean write(Primary primary, Optional<JsonNode> slice) throws IOException {
     String services = "/api/v1/namespaces/" + namespace + "/services";
     if (kubernetes.get(services + "/" + primary.service()).isEmpty()) {

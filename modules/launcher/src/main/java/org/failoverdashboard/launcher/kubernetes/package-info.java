@@ -1,4 +1,2 @@
-/**
- * Implements {@code ./failover services}, which routes Kubernetes Services to the primaries.
- */
+/** Implements {@code ./failover services}, which routes Kubernetes Services to the primaries. */
 package org.failoverdashboard.launcher.kubernetes;

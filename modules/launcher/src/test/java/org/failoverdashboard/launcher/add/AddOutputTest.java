@@ -41,7 +41,7 @@ class AddOutputTest {
   }
 
   @Test
-  void everyFindingComesWithItsStatementAndWhereToRunIt() throws JsonProcessingException {
+  void printsStatementAndNodeForEachFinding() throws JsonProcessingException {
     assertThat(report("true", WATERMARK))
         .contains("makes the way back long: A copy.", "In psql on a:\n    ALTER SYSTEM SET wal")
         .endsWith("billing could be failed over now.");
@@ -49,7 +49,7 @@ class AddOutputTest {
 
   /** Findings last, and a cool-down passes. */
   @Test
-  void whatForbidsAFailoverForAMomentIsToldToo() throws JsonProcessingException {
+  void reportsTemporaryFailoverBlock() throws JsonProcessingException {
     String refused = "{'decision':{'outcome':'REFUSE','reason':'it cools down'},'acts_in_ms':%s}";
 
     assertThat(report("true", "", refused.formatted(30_001)))
@@ -59,7 +59,7 @@ class AddOutputTest {
   }
 
   @Test
-  void automaticFailoverIsOfferedOnceNothingElseForbidsIt() throws JsonProcessingException {
+  void offersAutomaticFailoverWhenOtherwiseReady() throws JsonProcessingException {
     assertThat(report("false", SWITCHED_OFF + "," + WATERMARK))
         .endsWith("./failover add db1:5433 --automatic on");
     assertThat(report("false", SWITCHED_OFF + "," + SWITCHED_OFF.replace("automatic", "x")))
@@ -68,7 +68,7 @@ class AddOutputTest {
   }
 
   @Test
-  void theChoiceBetweenWaitingAndLosingIsOffered() throws JsonProcessingException {
+  void offersDataLossPolicyOptions() throws JsonProcessingException {
     String loss = SWITCHED_OFF.replace("automatic-failover-off", "loss-not-allowed");
 
     assertThat(report("false", SWITCHED_OFF + "," + loss))
@@ -78,13 +78,13 @@ class AddOutputTest {
   }
 
   @Test
-  void whatHoldsWritesUpForbidsNoFailover() throws JsonProcessingException {
+  void blockedCommitsDoNotPreventFailover() throws JsonProcessingException {
     assertThat(report("false", WATERMARK.replace("LONG_WAY_BACK", "HOLDS_WRITES_UP")))
         .contains("billing would fail over, but commits would then block.");
   }
 
   @Test
-  void haproxyIsToldOfEachNodeAsTheReadmeShowsIt() throws IOException {
+  void printsHaproxyLineForEachNode() throws IOException {
     String nodes =
         "{'name':'billing-1','host':'10.1.0.4','port':5432},{'name':'billing-2','host':'10.2.0.4','port':5432}";
 
@@ -95,7 +95,7 @@ class AddOutputTest {
   }
 
   @Test
-  void aRefusalIsToldFieldByField() throws JsonProcessingException {
+  void printsValidationErrorsByField() throws JsonProcessingException {
     assertThat(
             AddOutput.refused(
                 json("{'detail':'d','errors':[{'field':'host','reason':'is away'}]}")))
@@ -105,7 +105,7 @@ class AddOutputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {":5432", "db1:", "db1:x"})
-  void whatIsNoServerIsRefused(String text) {
+  void rejectsInvalidServerAddress(String text) {
     assertThatThrownBy(() -> Target.of(text)).isInstanceOf(LauncherException.class);
   }
 }

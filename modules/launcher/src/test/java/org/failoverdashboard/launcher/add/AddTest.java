@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The command against something that answers as the program's REST does. */
+/** Tests the command against a stub of the REST API. */
 class AddTest {
   private static final String FOUND =
       """
@@ -96,7 +96,7 @@ class AddTest {
   }
 
   @Test
-  void aNewClusterIsWatchedOnly() {
+  void newClusterHasAutomaticFailoverOff() {
     answers.put("POST /clusters/discover", FOUND.formatted(true));
 
     add();
@@ -112,7 +112,8 @@ class AddTest {
 
     add("--profile", "fastest");
 
-    assertThat(sent.getLast()).contains("\"policy\":{\"automatic_failover\":false,\"profile\":\"fastest\"}");
+    assertThat(sent.getLast())
+        .contains("\"policy\":{\"automatic_failover\":false,\"profile\":\"fastest\"}");
   }
 
   @Test
@@ -121,12 +122,15 @@ class AddTest {
 
     add("--profile", "balanced");
 
-    assertThat(sent).containsExactly("PUT /clusters/billing/policy" + " {\"automatic_failover\":false,\"warm_up_ms\":7,\"profile\":\"balanced\"}");
+    assertThat(sent)
+        .containsExactly(
+            "PUT /clusters/billing/policy"
+                + " {\"automatic_failover\":false,\"warm_up_ms\":7,\"profile\":\"balanced\"}");
   }
 
   /** A cluster that Patroni manages is never reported as ready. */
   @Test
-  void clientsAreLedToAClusterThatIsNotReadyToo() {
+  void printsHaproxyLinesForUnreadyCluster() {
     answers.put("GET /inventory", KNOWN);
     ready = false;
 
@@ -136,7 +140,7 @@ class AddTest {
   }
 
   @Test
-  void aClusterWithoutItsPrimaryIsNotCalledReady() {
+  void reportsFailedPrimaryInsteadOfReadiness() {
     answers.put("GET /inventory", KNOWN);
     answers.put(
         "GET /clusters/billing/status",
@@ -168,7 +172,7 @@ class AddTest {
   }
 
   @Test
-  void runAgainItChangesNothingButWhatIsAskedFor() {
+  void rerunChangesOnlyRequestedFields() {
     answers.put("GET /inventory", KNOWN);
 
     add();
@@ -182,7 +186,7 @@ class AddTest {
   }
 
   @Test
-  void whoeverLosesNothingHasCommitsWait() {
+  void loseNothingEnablesSynchronousReplication() {
     answers.put("GET /inventory", KNOWN);
     String[] both = {"--lose-nothing", "on", "--automatic", "on"};
     assertThatThrownBy(() -> add(both)).isInstanceOf(LauncherException.class);
@@ -201,7 +205,7 @@ class AddTest {
   }
 
   @Test
-  void aNewClusterIsNotFailedOverBeforeItLosesNothing() {
+  void enablesAutomaticFailoverOnlyAfterSynchronousReplication() {
     answers.put("POST /clusters/discover", FOUND.formatted(true));
 
     assertThatThrownBy(() -> add("--lose-nothing", "on", "--automatic", "on"))
@@ -216,7 +220,7 @@ class AddTest {
   }
 
   @Test
-  void aLostPrimaryIsSaidToBeInTheWayOfLosingNothing() {
+  void loseNothingRequiresPrimary() {
     answers.put("GET /inventory", KNOWN);
     answers.put("GET /clusters/billing/status", "{\"diagnosis\":{\"kind\":\"PRIMARY_DEAD\"}}");
 
@@ -226,14 +230,20 @@ class AddTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--lose-nothing, yes", "--automatic, 1", "--incomplete, yes", "--regions, fsn1", "--profile, fast"})
-  void aSlipIsSaidBeforeAnythingIsDone(String option, String value) {
+  @CsvSource({
+    "--lose-nothing, yes",
+    "--automatic, 1",
+    "--incomplete, yes",
+    "--regions, fsn1",
+    "--profile, fast"
+  })
+  void rejectsInvalidOptionBeforeAnyRequest(String option, String value) {
     assertThatThrownBy(() -> add(option, value)).hasMessageContaining(option);
     assertThat(queries).isEmpty();
   }
 
   @Test
-  void regionsAreChangedLaterToo() {
+  void changesRegionsOfExistingCluster() {
     answers.put("GET /inventory", KNOWN);
     answers.put("GET /clusters/billing/nodes/billing-1", "{\"region\":\"fsn1\"}");
     answers.put("GET /clusters/billing/nodes/billing-2", "{\"region\":\"fsn1\",\"priority\":7}");
@@ -248,20 +258,20 @@ class AddTest {
   }
 
   @Test
-  void whoeverNamesAServerOfAWatchedClusterDifferentlyIsToldTheWayOn() {
+  void explainsNextStepForUnknownAddressOfKnownCluster() {
     answers.put("GET /inventory", KNOWN.replace("10.1.0.4", "10.1.0.5"));
     answers.put("POST /clusters/discover", FOUND.formatted(true).replace("10.1.0.4", "10.1.0.5"));
 
     assertThatThrownBy(this::add)
         .hasMessageContaining("10.1.0.4 belongs to the cluster billing")
-        .hasMessageContaining("./failover add 10.1.0.5 goes on")
-        .hasMessageContaining("Inventory, billing, Add a node");
+        .hasMessageContaining("To configure it, run ./failover add 10.1.0.5")
+        .hasMessageContaining("Inventory > billing > Add a node");
     assertThat(sent).noneMatch(request -> request.startsWith("POST /clusters {"));
   }
 
   /** What may be lost from now on goes before what might be lost then. */
   @Test
-  void whoeverSwitchesThatOffIsGivenBackWhatWasThereBefore() {
+  void loseNothingOffRestoresPreviousSettings() {
     answers.put("GET /inventory", KNOWN);
     answers.put("DELETE /clusters/billing/lose-nothing", "{\"changes\":[]}");
 

@@ -23,12 +23,12 @@ class PasswordsTest {
   }
 
   @Test
-  void aPasswordIsTheFirstLineOfItsFile() throws IOException {
+  void readsPasswordFromFirstLine() throws IOException {
     assertThat(read(Files.writeString(directory.resolve("one"), "s3 cret\n"))).isEqualTo("s3 cret");
   }
 
   @Test
-  void aFileThatHoldsNoneSaysSo() throws IOException {
+  void rejectsEmptyOrMissingFile() throws IOException {
     Path empty = Files.createFile(directory.resolve("empty"));
 
     assertThatThrownBy(() -> read(empty))

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A control database with something of everything, written to a file and restored from it. */
+/** Tests backup and restore of a populated control database. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BackupIT {
@@ -154,7 +154,7 @@ class BackupIT {
   }
 
   @Test
-  void whatIsRestoredIsWhatWasBackedUpRowByRow() throws Exception {
+  void restoresEveryRow() throws Exception {
     DataSource restored = restored(file);
 
     for (Manifest.Table table : manifest.tables()) {
@@ -171,7 +171,7 @@ class BackupIT {
   }
 
   @Test
-  void aRestoredDatabaseGoesOnWithEveryClusterPausedAndTellsSo() throws Exception {
+  void restorePausesAllClustersAndRecordsEvents() throws Exception {
     RestorePause pause = pause(manifest);
     DataSource restored = restored(file, pause);
     pause.tell(restored);
@@ -198,7 +198,7 @@ class BackupIT {
 
   /** The hour may have come before the restore, and nobody has checked its primary then. */
   @Test
-  void aPauseThatWasToEndByItselfLastsUntilSomebodyResumesTheCluster() throws Exception {
+  void restoreMakesTimedPauseIndefinite() throws Exception {
     DataSource source = newDatabase();
     Flyway.configure().dataSource(source).load().migrate();
     SqlClient.on(source)
@@ -229,7 +229,7 @@ class BackupIT {
 
   /** Its rows were written by SQL, and no event tells of them. */
   @Test
-  void anInventoryThatItsEventsDoNotTellOfIsSaidAndNotRefused() throws Exception {
+  void warnsWhenInventoryDiffersFromEvents() throws Exception {
     InventoryProof proof = ScratchServer.proof(restored(file));
 
     assertThat(Backup.told(file, manifest, proof))
@@ -240,7 +240,7 @@ class BackupIT {
 
   /** It gives each transaction another session, and what is set for a session to somebody else. */
   @Test
-  void throughAPoolerItIsOfOneMomentAndLeavesNothingBehind() throws Exception {
+  void backupThroughPoolerIsConsistentAndLeavesNoSessionState() throws Exception {
     assumeTrue(Pooler.installed(), "Debian's package pgbouncer");
     try (Pooler pooler = new Pooler(directory, server)) {
       DataSource pooled = pooler.source();
@@ -301,7 +301,7 @@ class BackupIT {
   }
 
   @Test
-  void anotherHistoryThanTheManifestTellsOfIsNoticed() throws Exception {
+  void detectsHistoryThatDiffersFromManifest() throws Exception {
     String other = manifest.ends().replaceAll("[0-9a-f]{64}", "0".repeat(64));
 
     assertRefused(
@@ -310,7 +310,7 @@ class BackupIT {
   }
 
   @Test
-  void nothingIsWrittenOver() throws Exception {
+  void rejectsNonEmptyTargetDatabase() throws Exception {
     List<String> before = rows(control, "event");
 
     try (Archive archive = Archive.open(file)) {
@@ -341,7 +341,7 @@ class BackupIT {
 
   /** The first release that took backups had the tables of version 80. */
   @Test
-  void aBackupOfTheFirstReleaseThatTookAnyIsRestored() throws Exception {
+  void restoresOldestBackupFormat() throws Exception {
     DataSource first = newDatabase();
     Flyway.configure().dataSource(first).target("80").load().migrate();
     SqlClient.on(first)

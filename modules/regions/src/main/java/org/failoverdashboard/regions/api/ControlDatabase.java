@@ -1,35 +1,35 @@
 package org.failoverdashboard.regions.api;
 
 /**
- * How it stands with the control database, answered from memory. Nobody asks the database anything
- * before {@link #migrated}; whoever asks it periodically tells here what came of it.
+ * Tracks the availability of the control database in memory. Callers must not query the database
+ * before {@link #migrated} is true. Periodic jobs report their results here.
  */
 public interface ControlDatabase {
   enum State {
-    /** Not reached since the start; tried again and again. */
+    /** Not reached since startup; retrying. */
     WAITING,
-    /** Reached, but its tables could not be brought up to date; tried again and again. */
+    /** Reached, but the schema migration failed; retrying. */
     FAILED,
-    /** Its tables are up to date and it took what was last written. */
+    /** Migrated, and the last write succeeded. */
     READY,
-    /** It was ready once and did not answer when last asked. */
+    /** Migrated, but the last request failed. */
     UNREACHABLE
   }
 
   /**
-   * @param reason a sentence for people, without secrets
+   * @param reason a readable message without secrets
    */
   record Status(State state, String reason) {}
 
   Status status();
 
-  /** It took a write just now. That it can be read is not enough: it may be read-only. */
+  /** Reports a successful write. A read is not enough, because the database may be read-only. */
   void answered();
 
-  /** It did not answer, or took no write, just now. */
+  /** Reports that the database did not respond or rejected a write. */
   void silent(String reason);
 
-  /** Whether its tables are there to be asked. */
+  /** Whether the schema migration has completed. */
   default boolean migrated() {
     return switch (status().state()) {
       case READY, UNREACHABLE -> true;
@@ -38,7 +38,7 @@ public interface ControlDatabase {
   }
 
   /**
-   * @throws ControlDatabaseException with the reason, while its tables are not there to be asked
+   * @throws ControlDatabaseException if the schema migration has not completed
    */
   default void requireMigrated() {
     if (!migrated()) {

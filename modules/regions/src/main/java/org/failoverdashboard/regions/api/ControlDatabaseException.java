@@ -1,11 +1,11 @@
 package org.failoverdashboard.regions.api;
 
-/** The control database cannot be asked now. */
+/** Thrown when the control database is unavailable. */
 public class ControlDatabaseException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /**
-   * @param message a sentence for people, without secrets
+   * @param message a readable message without secrets
    */
   public ControlDatabaseException(String message, Throwable cause) {
     super(message, cause);

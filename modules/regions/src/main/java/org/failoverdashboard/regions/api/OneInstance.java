@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A bean of which there is one, without a proxy, so that its class can be final. {@link Singleton}
- * alone would not do: CDI discovers no class by it.
+ * Marks an unproxied singleton bean, whose class can be final. {@link Singleton} alone is not a
+ * bean-defining annotation.
  */
 @Stereotype
 @Singleton

@@ -13,10 +13,9 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as declared, checked and complete. At most one of its nodes is its primary.
+ * A validated cluster definition with defaults applied and at most one primary.
  *
- * @param patroni where its Patroni takes orders, without a password while the stored one stays;
- *     null where there is none
+ * @param patroni the Patroni REST API, or null; has no password if the stored one is kept
  */
 public record DeclaredCluster(
     String name,
@@ -46,7 +45,7 @@ public record DeclaredCluster(
     return new DeclaredCluster(name, policy, paused, tags, other, nodes);
   }
 
-  /** Of where its Patroni is what is to be kept secret; null where nothing was sent of that. */
+  /** Returns the Patroni secret to encrypt, or null if no password was submitted. */
   public @Nullable String patroniSecret() {
     String password = patroni == null ? null : patroni.password();
     return password == null
@@ -55,7 +54,7 @@ public record DeclaredCluster(
             nodes.stream().map(DeclaredNode::host).distinct().sorted().toList(), password);
   }
 
-  /** What can be compared and shown, by field name; without the nodes. */
+  /** Returns the fields for comparison and display, without the nodes. */
   public Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
     PolicyField.all(policy).forEach((field, value) -> fields.put("policy." + field, value));
@@ -74,7 +73,7 @@ public record DeclaredCluster(
     return form(PolicyForm.of(policy), paused, nodes.stream().map(DeclaredNode::toForm).toList());
   }
 
-  /** Its form with another policy or pause; without a list of nodes they stay as they are. */
+  /** Returns a form with another policy or pause state. A null node list keeps the nodes. */
   ClusterForm form(PolicyForm otherPolicy, boolean otherPaused, @Nullable List<NodeForm> named) {
     return new ClusterForm(
         name, otherPolicy, otherPaused, tags, patroni == null ? null : patroni.shown(), named);

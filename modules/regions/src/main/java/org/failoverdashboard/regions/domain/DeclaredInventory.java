@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.failoverdashboard.regions.api.edits.InventoryForm;
 
-/** An inventory, or a part of one, as declared, checked and complete. */
+/** A validated full or partial inventory definition with defaults applied. */
 public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredCluster> clusters) {
   public DeclaredInventory {
     regions = List.copyOf(regions);
@@ -31,9 +31,9 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
   }
 
   /**
-   * What happens to things that are known and not declared.
+   * Specifies which stored objects are deleted if a document omits them.
    *
-   * @param dropNodesOf the clusters that keep no node but the declared ones
+   * @param dropNodesOf the clusters whose omitted nodes are deleted
    */
   record Scope(boolean dropRegions, boolean dropClusters, Set<String> dropNodesOf) {
     static final Scope KEEP_ALL = new Scope(false, false, Set.of());
@@ -43,7 +43,7 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
     }
   }
 
-  /** This one with what was declared put into it. */
+  /** Returns this inventory with the declared objects merged into it. */
   DeclaredInventory merged(DeclaredInventory declared, Scope scope) {
     List<DeclaredCluster> merged =
         declared.clusters().stream()
@@ -67,7 +67,7 @@ public record DeclaredInventory(List<DeclaredRegion> regions, List<DeclaredClust
             known.nodes(), nodes, scope.dropNodesOf().contains(known.name()), DeclaredNode::name));
   }
 
-  /** Once a cluster is there, the program knows its primary better than any document. */
+  /** For an existing cluster, the recorded primary takes precedence over the document. */
   private static DeclaredNode merge(DeclaredCluster known, DeclaredNode declared) {
     Optional<DeclaredNode> old = known.node(declared.name());
     DeclaredNode node = declared.withPrimary(old.map(DeclaredNode::primary).orElse(false));

@@ -9,11 +9,11 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as declared, checked and complete.
+ * A validated node definition with defaults applied.
  *
- * @param primary declared as the primary of its cluster
- * @param replicationHost null when it is the host
- * @param replicationPort null when it is the port
+ * @param primary whether it is declared as the primary
+ * @param replicationHost null if equal to the host
+ * @param replicationPort null if equal to the port
  */
 public record DeclaredNode(
     String name,
@@ -40,7 +40,7 @@ public record DeclaredNode(
         replicationPort == null ? port : replicationPort);
   }
 
-  /** Whether observers sign in to both at the same place in the same way. */
+  /** Whether both nodes have the same connection settings. */
   boolean isReachedLike(DeclaredNode other) {
     return address().equals(other.address())
         && database.equals(other.database)
@@ -99,7 +99,7 @@ public record DeclaredNode(
         other);
   }
 
-  /** What can be compared and shown, by field name; of the secret only what may be seen. */
+  /** Returns the fields for comparison and display, without the password. */
   public Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("region", region);
@@ -121,7 +121,7 @@ public record DeclaredNode(
     return fields;
   }
 
-  /** The form people read and write; holds no password. */
+  /** Returns the form without the password. */
   public NodeForm toForm() {
     return new NodeForm(
         name,

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.Region;
 
-/** A region as declared, checked and complete. */
+/** A validated region definition with defaults applied. */
 public record DeclaredRegion(
     String code,
     String name,
@@ -28,7 +28,7 @@ public record DeclaredRegion(
         region.tags());
   }
 
-  /** What can be compared and shown, by field name. */
+  /** Returns the fields for comparison and display. */
   public Map<String, Object> fields() {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("name", name);

@@ -15,7 +15,10 @@ import org.failoverdashboard.regions.api.edits.InventoryChange.FieldChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.What;
 import org.jspecify.annotations.Nullable;
 
-/** Tells two inventories apart: regions first, then each cluster followed by its nodes. */
+/**
+ * Computes the differences between two inventories: regions first, then each cluster with its
+ * nodes.
+ */
 final class Differences {
   private Differences() {}
 

@@ -16,17 +16,17 @@ import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks from one server of a cluster to all others: upwards to the primary as {@code
- * pg_stat_wal_receiver} says, downwards to the standbys as {@code pg_stat_replication} says.
+ * Finds all servers of a cluster by following {@code pg_stat_wal_receiver} upstream and {@code
+ * pg_stat_replication} downstream.
  *
- * <p>Servers are told apart by the start of their postmasters, never by a name: Debian gives all of
- * a cluster the {@code cluster_name} {@code 15/main}, and without one every standby streams as
+ * <p>Servers are identified by postmaster start time, because names are not unique: Debian sets
+ * {@code cluster_name} to a value such as {@code 15/main}, and unnamed standbys all stream as
  * {@code walreceiver} (PostgreSQL's walreceiver.c).
  */
 public final class Discoverer {
   private static final int MOST_SERVERS = 100;
 
-  /** Asks a server what it is. */
+  /** Queries a server's replication state. */
   @FunctionalInterface
   public interface Question {
     /**
@@ -35,7 +35,7 @@ public final class Discoverer {
     Answer ask(HostPort address);
   }
 
-  /** What came of a question. */
+  /** The result of querying a server. */
   public sealed interface Answer {
     record Facts(ServerFacts facts) implements Answer {}
 
@@ -43,37 +43,36 @@ public final class Discoverer {
   }
 
   /**
-   * A server that was found.
+   * A discovered server.
    *
-   * @param name under which it streams, or as it calls itself; others may have the same, and it may
-   *     be empty
-   * @param replicationAddress from where others stream from it; null when none was seen doing so
+   * @param name its application name or cluster name; may be empty or shared
+   * @param replicationAddress the address that its standbys use; null if unknown
    */
   public record Found(
       String name, HostPort address, @Nullable HostPort replicationAddress, boolean primary) {}
 
   /**
-   * All that was found, and sentences on what was not.
+   * The discovered servers, with notes about missing ones.
    *
-   * @param keys by which addresses can be given for what streams there
+   * @param keys the valid keys for address overrides
    */
   public record Result(
       String systemIdentifier, List<Found> servers, List<String> notes, List<String> keys) {}
 
   /**
-   * Where another server may be.
+   * A candidate address of another server.
    *
-   * @param name of a standby; null for who is above one
-   * @param key by which another address can be given for it alone; null where none can
+   * @param name the standby's name; null for an upstream server
+   * @param key the unique key for an address override, or null
    */
   private record Lead(@Nullable String name, HostPort address, @Nullable String key) {
-    /** Standbys that share both cannot be told apart. */
+    /** Standbys with the same name and address are indistinguishable. */
     List<String> place() {
       return List.of(String.valueOf(name), address.toString());
     }
   }
 
-  /** A standby that was not found where it was looked for; by another way it may have been. */
+  /** A standby that was not at its candidate address. It may have been found at another. */
   private record Missing(String name, String note) {}
 
   /** A server that answered. */
@@ -90,8 +89,7 @@ public final class Discoverer {
   private final List<String> endsOfTheWayUp = new ArrayList<>();
 
   /**
-   * @param addresses of standbys that are not reached where they come from, by their names or by
-   *     the addresses that they come from
+   * @param addresses address overrides, keyed by standby name or client address
    */
   public Discoverer(Question question, Map<String, HostPort> addresses) {
     this.question = question;
@@ -110,14 +108,14 @@ public final class Discoverer {
       } else if (lead.name() != null) {
         lost(
             new Lead(lead.name(), lead.address(), null),
-            "another one of that name was looked for there");
+            "another standby has the same name and address");
       }
     }
     leads.removeIf(lead -> followed.contains(lead.place()));
     List<String> notes = notes();
     if (!leads.isEmpty()) {
       notes.add(
-          "The search ended after %d servers, and %d more may belong to it. Declare those as its nodes."
+          "Discovery stopped after %d servers, and %d more may belong to the cluster. Add them as nodes manually."
               .formatted(MOST_SERVERS, leads.size()));
     }
     return new Result(first.systemIdentifier(), servers(), List.copyOf(notes), List.copyOf(keys));
@@ -132,7 +130,7 @@ public final class Discoverer {
       case Answer.Silence(String reason) -> lost(lead, reason);
       case Answer.Facts(ServerFacts facts)
           when !facts.systemIdentifier().equals(systemIdentifier) ->
-          lost(lead, "another cluster's server answers there");
+          lost(lead, "that server belongs to another cluster");
       case Answer.Facts(ServerFacts facts) -> met(lead, facts);
     }
   }
@@ -150,7 +148,8 @@ public final class Discoverer {
     HostPort sender = facts.sender();
     if (sender != null) {
       keys.add(sender.host());
-      // Whoever was found by its upstream needs no way there, which may be by an inner address.
+      // A standby found through its upstream needs no lookup of that upstream, whose address
+      // may be internal.
       if (lead.name() == null) {
         leads.addFirst(new Lead(null, sender, sender.host()));
       }
@@ -158,7 +157,7 @@ public final class Discoverer {
     facts.standbys().forEach(standby -> leadTo(standby, facts.standbys(), lead.address().port()));
   }
 
-  /** Where a standby was looked for there may be its primary, or a server that knew no name. */
+  /** Handles a candidate address that leads to a known server, which may still lack a name. */
   private void reachedAgain(Lead lead, Known before) {
     String name = lead.name();
     if (name != null && name.equals(before.name()) && before.facts().inRecovery()) {
@@ -170,7 +169,7 @@ public final class Discoverer {
       inOrder.replaceAll(server -> server.equals(before) ? named : server);
       return;
     }
-    lost(lead, called(before) + " answers there");
+    lost(lead, called(before) + " has that address");
   }
 
   private static String called(Known server) {
@@ -187,7 +186,7 @@ public final class Discoverer {
       return;
     }
     endsOfTheWayUp.add(note);
-    // What is given for its host may be meant for a standby that runs there too: it comes second.
+    // The override is tried second, because it may be meant for a standby on the same host.
     HostPort given = lead.key() == null ? null : addresses.get(lead.key());
     if (given != null) {
       leads.addFirst(new Lead(null, given, lead.key()));
@@ -196,22 +195,20 @@ public final class Discoverer {
 
   private static String advice(@Nullable String key) {
     return key == null
-        ? " Several of that name come from there: give each its application_name."
-        : " Say where it is under addresses: %s=HOST:PORT".formatted(key);
+        ? " Several standbys with that name connect from there. Give each a unique"
+            + " application_name."
+        : " Specify its address under addresses: %s=HOST:PORT".formatted(key);
   }
 
   private static boolean canBeDeclared(HostPort address) {
     return NodeCheck.address(address.toString()) != null;
   }
 
-  /**
-   * Of standbys of one name, as many are missing as stream under it and were not found. Whoever is
-   * above one was found if the primary was.
-   */
+  /** Reports missing standbys by count per name, and missing upstreams if no primary was found. */
   private List<String> notes() {
     List<String> notes = new ArrayList<>();
     if (inOrder.stream().allMatch(server -> server.facts().inRecovery())) {
-      notes.add("No primary was found: begin with its address.");
+      notes.add("No primary was found. Start discovery from the primary's address.");
       notes.addAll(endsOfTheWayUp);
     }
     Map<String, Integer> left = new HashMap<>();
@@ -240,7 +237,7 @@ public final class Discoverer {
             .count());
   }
 
-  /** A name that streams from several addresses, as Debian's {@code 15/main}, is nobody's key. */
+  /** A name shared by several addresses, such as Debian's {@code 15/main}, cannot be a key. */
   private void leadTo(Standby standby, List<Standby> all, int port) {
     String name = standby.applicationName();
     String from = standby.clientAddress();
@@ -265,7 +262,12 @@ public final class Discoverer {
     }
     if (address == null) {
       missing.add(
-          new Missing(name, "Standby " + name + " streams from its own host." + advice(key)));
+          new Missing(
+              name,
+              "Standby "
+                  + name
+                  + " streams over a Unix socket, so its address is unknown."
+                  + advice(key)));
       return;
     }
     leads.addLast(new Lead(name, address, key));
@@ -282,7 +284,7 @@ public final class Discoverer {
         .toList();
   }
 
-  /** Only the primary's is sure: its standbys name it. */
+  /** Known only for the primary, from its standbys' WAL receivers. */
   private @Nullable HostPort replicationAddress(Known server) {
     if (server.facts().inRecovery()) {
       return null;

@@ -22,17 +22,17 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.domain.Discoverer.Found;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a discovery begins with, and writes what it found as a form of a cluster. */
+/** Validates a discovery request and converts the discovered servers to a cluster form. */
 public final class DiscoveryForms {
   private static final int LONGEST_NAME = 63;
 
-  /** What PostgreSQL and Debian call a server that nobody gave a name. */
+  /** The default server names of PostgreSQL and Debian. */
   private static final Pattern NO_NAME = Pattern.compile("node|walreceiver|[0-9-]*(main)?");
 
   /**
-   * Of two values for one keyword the later counts, in a URI too, where keywords follow a question
-   * mark; one before the "@" belongs to the password (PostgreSQL's fe-connect.c, conninfo_storeval
-   * and conninfo_uri_parse_options).
+   * Appends {@code application_name}, because the last value of a keyword wins. In a URI, a
+   * question mark before the "@" belongs to the password (PostgreSQL's fe-connect.c,
+   * conninfo_storeval and conninfo_uri_parse_options).
    */
   private static final String STREAM_AS =
       "SELECT format('ALTER SYSTEM SET primary_conninfo = %%L', c"
@@ -44,10 +44,9 @@ public final class DiscoveryForms {
   private DiscoveryForms() {}
 
   /**
-   * The node to begin with, checked like any other.
+   * Validates and returns the starting node.
    *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
-   *     with it
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
    */
   public static DeclaredNode seed(DiscoveryForm form) {
     Findings findings = new Findings("");
@@ -80,7 +79,7 @@ public final class DiscoveryForms {
   }
 
   /**
-   * @param seesStandbys whether the user is shown who streams from where
+   * @param seesStandbys whether the role has the privilege to see replication connections
    */
   public static Discovered proposal(
       DiscoveryForm form, Discoverer.Result found, boolean seesStandbys) {
@@ -90,7 +89,7 @@ public final class DiscoveryForms {
     String name = requireNonNullElse(form.name(), made);
     Map<String, HostPort> addresses = addresses(form);
     addresses.values().removeAll(found.servers().stream().map(Found::address).toList());
-    others(addresses, found.keys(), "standbys and upstreams were seen as")
+    others(addresses, found.keys(), "valid keys:")
         .ifPresent(said -> notes.add("addresses " + said));
     boolean complete = notes.isEmpty() && seesStandbys;
     List<String> names = names(name, found.servers(), notes);
@@ -109,20 +108,20 @@ public final class DiscoveryForms {
     return new Discovered(new ClusterForm(name, null, null, null, nodes), complete, notes);
   }
 
-  /** Whoever was not found may be meant by a key that nobody has. */
+  /** Reports override keys that match nothing. They may refer to a server that was not found. */
   private static Optional<String> others(Map<String, ?> given, List<String> known, String are) {
     Set<String> unknown = new TreeSet<>(given.keySet());
     known.forEach(unknown::remove);
-    String names = known.isEmpty() ? "nothing" : String.join(", ", known);
+    String names = known.isEmpty() ? "none" : String.join(", ", known);
     return unknown.isEmpty()
         ? Optional.empty()
-        : Optional.of("names %s; %s %s".formatted(String.join(", ", unknown), are, names));
+        : Optional.of(
+            "has unknown keys: %s; %s %s".formatted(String.join(", ", unknown), are, names));
   }
 
   /**
-   * What each is called here: as it streams, or as its host is called, or by a number. Synchronous
-   * standbys are known to the primary by the names under which they stream: those that share one
-   * cannot be told apart there, whatever they are called here.
+   * Names each node after its application name, its host or a number. Warns about shared
+   * application names, because synchronous replication identifies standbys by them.
    */
   private static List<String> names(String cluster, List<Found> servers, List<String> notes) {
     List<String> names = new ArrayList<>();
@@ -141,14 +140,14 @@ public final class DiscoveryForms {
               > 1;
       if (shared && !server.primary()) {
         notes.add(
-            "%s streams as %s, as another standby does: the primary cannot tell them apart. If commits are to wait for a standby, that is mended with it (lose-nothing); otherwise run on it in psql: %s"
+            "%s streams as %s, as another standby does, so the primary cannot distinguish them. Enabling synchronous replication (lose-nothing) fixes this. Otherwise, run this on the standby in psql: %s"
                 .formatted(server.address(), server.name(), STREAM_AS.formatted(name)));
       }
     }
     return names;
   }
 
-  /** The first number that nobody has, nor will have by the name under which it streams. */
+  /** Returns the first numbered name that is not in use as a node or application name. */
   private static String numbered(String cluster, List<String> names, List<Found> servers) {
     return IntStream.rangeClosed(1, 2 * servers.size())
         .mapToObj(number -> cluster + "-" + number)
@@ -166,7 +165,7 @@ public final class DiscoveryForms {
   private static NodeForm node(DiscoveryForm form, String name, Found server, List<String> notes) {
     String region = requireNonNullElse(form.regions(), Map.<String, String>of()).get(name);
     if (region == null && form.region() == null) {
-      notes.add("Node " + name + " has no region yet: name one as region, or under regions.");
+      notes.add("Node " + name + " has no region yet. Set region, or add the node under regions.");
     }
     return node(
         form,

@@ -20,8 +20,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a document for itself: every field, names used twice, a second primary. What it says about
- * things outside of it is {@link WholeCheck}'s.
+ * Validates an inventory document's fields, unique names and single primaries. {@link WholeCheck}
+ * validates its references to the rest of the inventory.
  */
 final class DocumentCheck {
   private static final double MOST_NORTH = 90;
@@ -77,18 +77,18 @@ final class DocumentCheck {
         nodes);
   }
 
-  /** Sorted, so that another order is no change. */
+  /** Sorts the tags, so that reordering them is not a change. */
   private static List<String> tags(@Nullable List<@Nullable String> declared, Fields fields) {
     List<@Nullable String> given = requireNonNullElse(declared, List.of());
     if (given.size() > MOST_TAGS) {
-      fields.wrong("tags", "must be at most " + MOST_TAGS + ", were " + given.size());
+      fields.wrong("tags", "must have at most " + MOST_TAGS + " entries, but has " + given.size());
     }
     SortedSet<String> tags = new TreeSet<>();
     for (int i = 0; i < given.size(); i++) {
       String field = "tags[" + i + "]";
       String tag = fields.matching(field, given.get(i), TAG, TAG_RULE);
       if (!tags.add(tag) && !tag.isEmpty()) {
-        fields.wrong(field, tag + " stands here twice; leave one out");
+        fields.wrong(field, tag + " is listed twice; remove one entry");
       }
     }
     return List.copyOf(tags);
@@ -115,7 +115,9 @@ final class DocumentCheck {
       if (first != null) {
         fields.wrong(
             "nodes[" + i + "].role",
-            "a cluster has one primary, and " + first + " is declared as it; make this a standby");
+            "a cluster can have only one primary, and "
+                + first
+                + " already has that role; make this node a standby");
       } else {
         first = node.name();
       }
@@ -127,7 +129,8 @@ final class DocumentCheck {
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
       if (!name.isEmpty() && !seen.add(name)) {
-        fields.wrong(list + "[" + i + "]." + field, name + " stands here twice; names are unique");
+        fields.wrong(
+            list + "[" + i + "]." + field, name + " is listed twice; names must be unique");
       }
     }
   }
@@ -145,7 +148,7 @@ final class DocumentCheck {
       F form = forms.get(i);
       String field = list + "[" + i + "]";
       if (form == null) {
-        fields.wrong(field, "is empty; describe it or leave it out");
+        fields.wrong(field, "is empty; complete or remove the entry");
       } else {
         all.add(read.apply(form, fields.at(field)));
       }

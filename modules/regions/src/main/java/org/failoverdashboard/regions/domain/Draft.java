@@ -9,18 +9,18 @@ import org.failoverdashboard.regions.api.edits.InventoryChange;
 import org.failoverdashboard.regions.api.edits.InventoryChange.Action;
 
 /**
- * What an edit makes of the inventory, before anything is written.
+ * The inventory before and after an edit that has not been written yet.
  *
- * @param paths where in the document each thing stands that it names, by {@link #key}
- * @param root the part of those paths that whoever sent one thing alone did not send
+ * @param paths the document path of each submitted object, by {@link #key}
+ * @param root the path prefix to remove when a single object was submitted
  */
 public record Draft(
     DeclaredInventory before, DeclaredInventory after, Map<String, String> paths, String root) {
 
   /**
-   * A node that the form names.
+   * A submitted node and its position in the form.
    *
-   * @param path in front of its fields in the form: {@code nodes[1].}; may be empty
+   * @param path the field prefix, such as {@code nodes[1].}; may be empty
    */
   public record Place(DeclaredCluster cluster, DeclaredNode node, String path) {}
 
@@ -40,14 +40,14 @@ public record Draft(
     return "node " + cluster.name() + "/" + node.name();
   }
 
-  /** What changes, and what the form names and is so already. */
+  /** Returns the changes, plus the submitted objects that are unchanged. */
   public List<InventoryChange> changes() {
     return Differences.between(before, after).stream()
         .filter(change -> change.action() != Action.UNCHANGED || isNamed(change))
         .toList();
   }
 
-  /** False of an edit that asks for what is so already. */
+  /** Whether the edit has any effect. */
   public boolean changesAnything() {
     return !before.equals(after);
   }
@@ -56,7 +56,7 @@ public record Draft(
     return paths.containsKey(change.what().word() + " " + change.name());
   }
 
-  /** The nodes of the form that are new, or whose server would be reached in a new way. */
+  /** Returns the submitted nodes that are new or have changed connection settings. */
   public List<Place> newlyReached() {
     return after.clusters().stream()
         .flatMap(cluster -> cluster.nodes().stream().flatMap(node -> place(cluster, node).stream()))
@@ -75,7 +75,7 @@ public record Draft(
     return old.map(node -> !node.isReachedLike(place.node())).orElse(true);
   }
 
-  /** A copy with every cluster of the outcome replaced by what {@code settle} makes of it. */
+  /** Returns a copy with {@code settle} applied to every resulting cluster. */
   public Draft settled(UnaryOperator<DeclaredCluster> settle) {
     List<DeclaredCluster> clusters = after.clusters().stream().map(settle).toList();
     return new Draft(before, new DeclaredInventory(after.regions(), clusters), paths, root);

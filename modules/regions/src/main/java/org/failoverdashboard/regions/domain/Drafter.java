@@ -37,8 +37,8 @@ import org.failoverdashboard.regions.domain.DeclaredInventory.Scope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what an edit makes of the inventory. Every edit is read as a document that names a part of
- * the inventory, so that all pass the same checks.
+ * Computes the result of an inventory edit. Every edit is converted to a partial document, so that
+ * all edits pass the same validation.
  */
 public final class Drafter {
   private static final String REGION = "regions[0].";
@@ -53,13 +53,12 @@ public final class Drafter {
   }
 
   /**
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all that is wrong
-   *     with the form
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when what is to be
-   *     changed is not there
-   * @throws InventoryConflictException when something that is there does not allow it
-   * @throws org.failoverdashboard.regions.api.errors.StaleVersionException when it was changed
-   *     meanwhile
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the object does not
+   *     exist
+   * @throws InventoryConflictException if the edit conflicts with the inventory
+   * @throws org.failoverdashboard.regions.api.errors.StaleVersionException if the object was
+   *     modified concurrently
    */
   public static Draft draft(InventoryEdit edit, KnownInventory known) {
     return new Drafter(known).draft(edit);
@@ -131,7 +130,9 @@ public final class Drafter {
   }
 
   private static String taken(String what) {
-    return "there is " + what + " already; choose another name, or change that one with PUT";
+    return "there is "
+        + what
+        + " already; choose another name, or update the existing one with PUT";
   }
 
   private Draft without(DeclaredInventory after) {
@@ -151,7 +152,7 @@ public final class Drafter {
     return checked(draft, findings);
   }
 
-  /** Where nothing is said of Patroni it stays as it is: nobody is shown all of it to repeat it. */
+  /** Keeps an omitted Patroni address, because clients cannot read it back in full. */
   private InventoryForm withPatroni(InventoryForm form) {
     List<ClusterForm> clusters = form.clusters();
     return clusters == null
@@ -159,7 +160,7 @@ public final class Drafter {
         : new InventoryForm(form.regions(), clusters.stream().map(this::withPatroni).toList());
   }
 
-  @SuppressWarnings("NullAway") // an empty entry of a document is told by the check
+  @SuppressWarnings("NullAway") // validation reports null entries
   private ClusterForm withPatroni(ClusterForm form) {
     if (form == null || form.patroni() != null || form.name() == null) {
       return form;
@@ -178,7 +179,7 @@ public final class Drafter {
         form.nodes());
   }
 
-  /** A region that nobody declared yet comes along with the first node in it, if it is known. */
+  /** Adds well-known cloud regions that the nodes use and that do not exist yet. */
   private InventoryForm withPlaces(InventoryForm form) {
     List<RegionForm> declared = requireNonNullElse(form.regions(), List.of());
     List<RegionForm> places =
@@ -230,14 +231,14 @@ public final class Drafter {
     return new InventoryForm(null, List.of(form));
   }
 
-  /** The cluster as it is, naming this one of its nodes. */
+  /** Wraps one node in a document for its unchanged cluster. */
   private InventoryForm within(String cluster, NodeForm node) {
     DeclaredCluster current = known.cluster(cluster);
     PolicyForm policy = PolicyForm.of(current.policy());
     return cluster(current.form(policy, current.paused(), List.of(node)));
   }
 
-  /** A form that is sent to an address may leave out the name said there, but not have another. */
+  /** The body may omit the name that is in the URL, but must not contradict it. */
   private static RegionForm named(RegionForm form, String code) {
     same("code", form.code(), code);
     return new RegionForm(
@@ -274,7 +275,7 @@ public final class Drafter {
     if (sent != null && !sent.equals(addressed)) {
       throw new InvalidInputException(
           field,
-          "never changes: it is " + addressed + " in the address, and " + sent + " in the body");
+          "cannot be changed: it is " + addressed + " in the URL, but " + sent + " in the body");
     }
   }
 }

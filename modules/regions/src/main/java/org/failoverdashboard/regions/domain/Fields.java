@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the fields of one object of a document. What is wrong becomes a finding; the value handed
- * back then only lets the checking go on.
+ * Validates the fields of one document object. For an invalid field, it records a violation and
+ * returns a placeholder so that validation can continue.
  */
 final class Fields {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -34,10 +34,10 @@ final class Fields {
     return path.isEmpty() ? field : path + "." + field;
   }
 
-  /** What the rest of the program and its addresses use: short, lower case, no blanks. */
+  /** Validates an identifier that is safe to use in URLs. */
   String name(String field, @Nullable String value) {
     if (value == null) {
-      wrong(field, "is missing; give a name such as eu-west-1");
+      wrong(field, "is missing; specify a name such as eu-west-1");
       return "";
     }
     if (!NAME.matcher(value).matches()) {
@@ -67,7 +67,7 @@ final class Fields {
     return value;
   }
 
-  /** Text in which only some characters may stand, because it becomes part of an address. */
+  /** Validates text against a pattern. */
   String matching(String field, @Nullable String value, Pattern allowed, String rule) {
     if (value == null || value.isBlank()) {
       wrong(field, "is missing; " + rule);
@@ -104,7 +104,7 @@ final class Fields {
 
   double degrees(String field, @Nullable Double value, double most) {
     if (value == null) {
-      wrong(field, "is missing; give degrees between " + -most + " and " + most);
+      wrong(field, "is missing; specify degrees between " + -most + " and " + most);
       return 0;
     }
     if (!(value >= -most && value <= most)) {

@@ -7,14 +7,14 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.jspecify.annotations.Nullable;
 
-/** Collects everything that is wrong with one document, so that its author hears it all at once. */
+/** Collects all validation errors of a document, so that they are reported together. */
 final class Findings {
   private final List<Violation> violations = new ArrayList<>();
   private final String root;
   private @Nullable Violation conflict;
 
   /**
-   * @param root what is taken off the front of every path, where only a part of a document was sent
+   * @param root the path prefix to remove when only part of a document was submitted
    */
   Findings(String root) {
     this.root = root;
@@ -25,13 +25,13 @@ final class Findings {
     violations.add(new Violation(sent, reason));
   }
 
-  /** What is there stands against the document, as it is by itself; told along with all else. */
+  /** Records a conflict with the stored inventory. */
   void conflict(String field, String reason) {
     conflict = new Violation(field, reason);
   }
 
   /**
-   * @throws InvalidInputException with all that was found, when the document by itself is wrong
+   * @throws InvalidInputException if there are violations; includes any conflict
    */
   void throwIfWrong() {
     if (violations.isEmpty()) {
@@ -45,8 +45,8 @@ final class Findings {
   }
 
   /**
-   * @throws InvalidInputException with all that was found
-   * @throws InventoryConflictException when nothing else is wrong than that
+   * @throws InvalidInputException if there are violations
+   * @throws InventoryConflictException if there is only a conflict
    */
   void throwIfAny() {
     throwIfWrong();

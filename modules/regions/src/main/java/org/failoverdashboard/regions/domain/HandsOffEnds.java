@@ -10,11 +10,11 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.jspecify.annotations.Nullable;
 
-/** Pauses and maintenances that were meant for a time. */
+/** Finds expired cluster pauses and node maintenance periods. */
 public final class HandsOffEnds {
   private HandsOffEnds() {}
 
-  /** What ends those whose time is over. */
+  /** Returns the edits that end the expired suspensions. */
   public static List<InventoryEdit> of(List<Cluster> clusters, Instant now) {
     return clusters.stream().flatMap(cluster -> of(cluster, now)).toList();
   }
@@ -38,6 +38,6 @@ public final class HandsOffEnds {
   }
 
   private static String reason(@Nullable HandsOff said) {
-    return said == null ? "" : "the time that " + said.by().name() + " gave it is over";
+    return said == null ? "" : "the duration set by " + said.by().name() + " has expired";
   }
 }

@@ -8,10 +8,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.errors.StaleVersionException;
 
-/**
- * The inventory as it is stored, with the version of each region and cluster, and what a deletion
- * leaves of it.
- */
+/** The stored inventory with its versions. It provides version-checked lookups and deletions. */
 public record KnownInventory(
     DeclaredInventory inventory,
     Map<String, Long> regionVersions,
@@ -61,7 +58,7 @@ public record KnownInventory(
   }
 
   /**
-   * @throws InventoryConflictException when something still names the region
+   * @throws InventoryConflictException if the region is still in use
    */
   DeclaredInventory withoutRegion(String code, long version) {
     DeclaredRegion region = region(code, version);

@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one node of a document. */
+/** Validates one node of an inventory document. */
 final class NodeCheck {
   private static final int POSTGRESQL_PORT = 5432;
   private static final int LAST_PORT = 65_535;
@@ -101,7 +101,7 @@ final class NodeCheck {
     };
   }
 
-  /** Where its password comes from: one way, never two. */
+  /** Reads the password source and rejects more than one. */
   private static Secret secret(NodeForm form, Fields fields) {
     boolean keep = Boolean.TRUE.equals(form.passwordStored());
     long ways =
@@ -111,7 +111,7 @@ final class NodeCheck {
     if (ways > 1) {
       fields.wrong(
           form.password() == null ? "password_reference" : "password",
-          "say only one of password, password_reference and password_stored");
+          "specify only one of password, password_reference and password_stored");
     }
     if (form.password() != null) {
       return plain(form.password(), fields);
@@ -136,8 +136,8 @@ final class NodeCheck {
     if (PasswordReference.parse(text).isEmpty()) {
       fields.wrong(
           "password_reference",
-          "must be env:NAME, a variable of this program's environment but none of its own secrets, or"
-              + " file:/PATH");
+          "must be env:NAME or file:/PATH, where NAME is an environment variable that"
+              + " does not start with FAILOVER_");
     }
     return new Secret.Reference(text);
   }

@@ -4,20 +4,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where a password stands that is not stored: {@code env:NAME} or {@code file:PATH}. */
+/** A reference to an external password: {@code env:NAME} or {@code file:PATH}. */
 public sealed interface PasswordReference {
-  /** A variable of the program's environment. */
+  /** An environment variable of this process. */
   record Variable(String name) implements PasswordReference {}
 
   /** A file whose first line is the password. */
   record InFile(String path) implements PasswordReference {}
 
-  /** Begins the program's own settings: whoever declares a node does not send them to a server. */
+  /** Variables with this prefix are excluded, so that a node cannot be used to extract them. */
   String OWN = "FAILOVER_";
 
   Pattern VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-  /** Empty when the text has neither form or names one of the program's own secrets. */
+  /** Returns empty if the text is malformed or names a Failover Dashboard setting. */
   static Optional<PasswordReference> parse(@Nullable String text) {
     if (text == null) {
       return Optional.empty();

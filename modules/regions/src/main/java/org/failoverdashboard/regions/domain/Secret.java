@@ -1,11 +1,11 @@
 package org.failoverdashboard.regions.domain;
 
-/** Where a node's password comes from. No form of it shows the password as text. */
+/** The source of a node's password. No variant reveals the password in {@code toString}. */
 public sealed interface Secret {
   /** A variable of the environment or a file: {@code env:NAME}, {@code file:PATH}. */
   record Reference(String text) implements Secret {}
 
-  /** A password someone just sent, on its way to be encrypted. */
+  /** A submitted password that has not been encrypted yet. */
   record Plain(String password) implements Secret {
     @Override
     public String toString() {
@@ -13,6 +13,6 @@ public sealed interface Secret {
     }
   }
 
-  /** A password that is stored already, and stays. */
+  /** Keeps the stored password. */
   record Stored() implements Secret {}
 }

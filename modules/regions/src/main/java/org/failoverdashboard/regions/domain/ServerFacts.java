@@ -5,15 +5,15 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server says about its place in a cluster.
+ * A server's replication role and connections, as read during discovery.
  *
  * @param systemIdentifier the same on all servers of a cluster
- * @param startedAt tells two servers of a cluster apart, however they are reached
- * @param clusterName the setting {@code cluster_name}; may be empty
- * @param streamsAs the {@code application_name} of its {@code primary_conninfo}; null where it has
- *     none, or the user may not read it
- * @param sender from where it streams; null while it does not
- * @param standbys who streams from it
+ * @param startedAt the postmaster start time, which identifies the server
+ * @param clusterName the {@code cluster_name} setting; may be empty
+ * @param streamsAs the {@code application_name} in {@code primary_conninfo}; null if unset or
+ *     unreadable
+ * @param sender the upstream server; null if not streaming
+ * @param standbys the connected standbys
  */
 public record ServerFacts(
     boolean inRecovery,
@@ -36,8 +36,8 @@ public record ServerFacts(
   }
 
   /**
-   * Its name as far as it knows it itself; empty when it does not. A standby without any streams
-   * under that of its process (PostgreSQL's walreceiver.c).
+   * Returns the server's own name, which may be empty. An unnamed standby streams as {@code
+   * walreceiver} (PostgreSQL's walreceiver.c).
    */
   String ownName() {
     String name = streamsAs == null ? clusterName : streamsAs;

@@ -7,21 +7,20 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.postgres.QuorumList;
 
 /**
- * How commits come to wait for a standby, whichever server of a cluster is its primary.
+ * The changes that enable synchronous replication on all nodes of a cluster.
  *
- * @param primary the node that takes writes now
- * @param renamed standbys that stream under another name than their node's
- * @param names {@code synchronous_standby_names} for every server: none waits for itself
- * @param streaming so many standbys have to stream under these names before the primary waits: one
- *     outside of the inventory never does
+ * @param primary the current primary
+ * @param renamed standbys whose application name differs from their node name
+ * @param names the {@code synchronous_standby_names} for every server
+ * @param streaming how many listed standbys must be streaming before the primary is changed
  */
 public record SynchronousPlan(String primary, List<String> renamed, String names, int streaming) {
   /**
-   * A server as it was found.
+   * The current state of a server.
    *
    * @param names its {@code synchronous_standby_names}
-   * @param mayLead whether it may be promoted: of a commit that only another one holds, nobody that
-   *     may take over would have it
+   * @param mayLead whether it can be promoted; other standbys must not confirm commits, because a
+   *     failover could lose those commits
    */
   public record Server(String node, ServerFacts facts, String names, boolean mayLead) {
     private boolean counts() {
@@ -34,20 +33,21 @@ public record SynchronousPlan(String primary, List<String> renamed, String names
   }
 
   /**
-   * @throws InventoryConflictException when commits of this cluster are better left as they are
+   * @throws InventoryConflictException if synchronous replication cannot be enabled safely
    */
   public static SynchronousPlan of(List<Server> servers) {
     List<Server> primaries =
         servers.stream().filter(server -> !server.facts().inRecovery()).toList();
     if (primaries.size() != 1) {
-      throw refused("Of its servers %d take writes, where one should.".formatted(primaries.size()));
+      throw refused(
+          "The cluster must have exactly one primary, but has %d.".formatted(primaries.size()));
     }
     Server primary = primaries.getFirst();
     long counting = servers.stream().filter(Server::counts).count() - 1;
     long streaming = Math.min(primary.facts().standbys().size(), counting);
     if (streaming < QuorumList.FEWEST_STANDBYS) {
       throw refused(
-          "Of its standbys that may be promoted %d stream from %s, and two are needed: with one, writes would stop whenever it is away.%s"
+          "Only %d of the 2 required promotable standbys are streaming from %s. With a single standby, writes would stop whenever it is unavailable.%s"
               .formatted(streaming, primary.node(), wayBack(servers, counting)));
     }
     String names =
@@ -62,30 +62,32 @@ public record SynchronousPlan(String primary, List<String> renamed, String names
     return new SynchronousPlan(primary.node(), renamed, names, QuorumList.FEWEST_STANDBYS);
   }
 
-  /** Where too few nodes are left for an earlier list to be brought in line. */
+  /** Explains how to revert if too few nodes remain to update an earlier list. */
   private static String wayBack(List<Server> servers, long counting) {
     return counting < QuorumList.FEWEST_STANDBYS
             && servers.stream().anyMatch(it -> QuorumList.nodes(it.names()).isPresent())
-        ? " Its commits wait already. To end that: Give back what was there before, on the cluster's page in the inventory, or ./failover add with --lose-nothing off."
+        ? " Synchronous replication is already enabled. To disable it, restore the"
+            + " previous settings on the cluster's inventory page, or run ./failover add with"
+            + " --lose-nothing off."
         : "";
   }
 
   /**
-   * What somebody chose stays, and so does a fence, which stands in the same setting. An earlier
-   * list of this program does not: nodes were added since, or deleted.
+   * Refuses to overwrite a manually chosen value or a fence, which uses the same setting. A list
+   * that Failover Dashboard generated may be replaced.
    *
-   * @param now what the server has
-   * @param wanted what it is to have
+   * @param now the current value
+   * @param wanted the new value
    */
   public static void refuseOther(String node, String now, String wanted) {
     if (!now.isBlank() && QuorumList.nodes(now).isEmpty() && !words(now).equals(words(wanted))) {
       throw refused(
-          "%s has synchronous_standby_names = '%s' already, which is left as it is. To have it changed here, reset it first."
+          "%s already has synchronous_standby_names = '%s', which was not changed. Reset it first, then try again."
               .formatted(node, now));
     }
   }
 
-  /** Of any one that is waited for it does not matter in which order they are named. */
+  /** Ignores order, which does not matter in an ANY list. */
   private static Set<String> words(String setting) {
     return Set.copyOf(List.of(setting.toLowerCase(Locale.ROOT).split("[\"\\s,()]+", -1)));
   }

@@ -9,7 +9,7 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.failoverdashboard.regions.api.network.HostPort;
 
-/** Checks that the parts of a drafted inventory fit each other. */
+/** Validates the consistency of the whole inventory after an edit. */
 final class WholeCheck {
   private final Draft draft;
   private final Findings findings;
@@ -20,7 +20,7 @@ final class WholeCheck {
   }
 
   /**
-   * @throws InventoryConflictException when a primary would be taken out of its cluster
+   * @throws InventoryConflictException if the edit would remove a cluster's primary
    */
   void run() {
     primariesStay();
@@ -61,7 +61,7 @@ final class WholeCheck {
         });
   }
 
-  /** So that a conflict is reported where it was sent, whatever the order of the clusters. */
+  /** Ensures that a conflict is reported on the submitted node, regardless of cluster order. */
   private void untouchedNodesFirst(Map<HostPort, String> addresses) {
     for (DeclaredCluster cluster : draft.after().clusters()) {
       for (DeclaredNode node : cluster.nodes()) {
@@ -79,11 +79,14 @@ final class WholeCheck {
     if (other != null) {
       findings.add(
           path(cluster, node) + "host",
-          node.address() + " is already the address of " + other + "; one server is one node");
+          node.address()
+              + " is already the address of "
+              + other
+              + "; each server can be registered only once");
     }
   }
 
-  /** The stored one goes to the address that it was given for, and to no other. */
+  /** A stored password is reused only for the address that it was entered for. */
   private void patroniHasItsPassword(DeclaredCluster cluster) {
     PatroniApi api = cluster.patroni();
     boolean lacks = api != null && api.user() != null && api.password() == null;
@@ -96,11 +99,11 @@ final class WholeCheck {
     if (lacks && !before) {
       findings.add(
           draft.paths().getOrDefault(Draft.key(cluster), "") + "patroni",
-          "needs the password of its user as well: https://user:password@{host}:8008");
+          "must include the user's password: https://user:password@{host}:8008");
     }
   }
 
-  /** What is stored already stays, so that other edits of the cluster are possible. */
+  /** Skips stored hosts, so that they do not block other edits of the cluster. */
   private void patroniIsReached(DeclaredCluster cluster) {
     PatroniApi api = cluster.patroni();
     DeclaredCluster before =
@@ -114,10 +117,10 @@ final class WholeCheck {
             isNamed(cluster, node)
                 ? path(cluster, node) + "host"
                 : draft.paths().getOrDefault(Draft.key(cluster), "") + "patroni",
-            "Patroni cannot be asked at "
+            "The Patroni API cannot be reached at "
                 + node.host()
-                + ": give its IP address, or a name of letters, digits and hyphens that does not end"
-                + " in a number");
+                + ": use its IP address, or a name of letters, digits and hyphens that"
+                + " does not end in a number");
       }
     }
   }
@@ -131,13 +134,13 @@ final class WholeCheck {
     if (before.isEmpty()) {
       findings.add(
           path(cluster, node) + "password",
-          "is missing; give password, or password_reference as env:NAME or file:/PATH");
+          "is missing; specify password, or password_reference as env:NAME or file:/PATH");
     } else if (!before.get().address().equals(node.address())) {
-      // Who may edit a node need not know its password, and must not be able to have it sent to
-      // them.
+      // Otherwise a user who can edit the node could send its password to their own server.
       findings.add(
           path(cluster, node) + "password",
-          "has to be given again with another address: the stored one is only ever sent to "
+          "must be entered again when the address changes; the stored password is only"
+              + " sent to "
               + before.get().address());
     }
   }
@@ -157,7 +160,7 @@ final class WholeCheck {
               + cluster.name()
               + "/"
               + node.name()
-              + "; name the region here, or move the node first");
+              + "; list the region here, or move the node first");
     }
   }
 
@@ -176,10 +179,10 @@ final class WholeCheck {
   private String unknown(String code) {
     return "there is no region "
         + code
-        + "; declare it first, with its place: on the page Inventory by New region, by PUT"
+        + "; create it first, with its coordinates: on the Inventory page, with PUT"
         + " /api/v1/regions/"
         + code
-        + ", or under regions of an imported document";
+        + ", or under regions in an imported document";
   }
 
   private boolean isNamed(DeclaredCluster cluster, DeclaredNode node) {

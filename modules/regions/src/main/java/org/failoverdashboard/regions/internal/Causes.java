@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.internal;
 
-/** What lies at the bottom of a chain of exceptions. */
+/** Extracts the root cause of an exception. */
 public final class Causes {
   public static final int DEEPEST = 20;
 

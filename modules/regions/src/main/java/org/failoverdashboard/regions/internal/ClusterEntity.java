@@ -35,15 +35,15 @@ import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row of {@code cluster} with its nodes: one aggregate, one version.
+ * The JPA entity for a cluster and its nodes, which share one version.
  *
- * <p>Term and primary are written once, when the row is made. After that they change only by the
- * failover module's compare-and-set; no update from here ever carries them.
+ * <p>The term and primary are written only on insert. After that, only the failover module changes
+ * them, by compare-and-set.
  */
 @Entity
 @Table(name = "cluster")
 public class ClusterEntity {
-  /** Lenient: a newer version of the program may have written fields this one does not know. */
+  /** Ignores unknown fields, which a newer version may have written. */
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
@@ -70,7 +70,7 @@ public class ClusterEntity {
   @JdbcTypeCode(SqlTypes.ARRAY)
   private List<String> tags = List.of();
 
-  /** A {@link PatroniApi} as people see it; null where there is none. */
+  /** The {@link PatroniApi} address without its password, or null. */
   private @Nullable String patroni;
 
   @Column(name = "patroni_password")
@@ -96,7 +96,7 @@ public class ClusterEntity {
     take(cluster);
   }
 
-  /** Takes over what a cluster has of its own: policy, pause and tags. */
+  /** Updates the policy, pause state and tags. */
   final void take(DeclaredCluster cluster) {
     policy = toColumn(cluster.policy());
     paused = cluster.paused();
@@ -105,7 +105,7 @@ public class ClusterEntity {
   }
 
   /**
-   * @param seal closes a password that somebody just sent
+   * @param seal encrypts a newly submitted password
    */
   void takePatroni(DeclaredCluster cluster, Function<String, byte[]> seal) {
     String shown = cluster.patroni() == null ? null : cluster.patroni().shown();
@@ -130,7 +130,7 @@ public class ClusterEntity {
     pausedBy = paused ? new HandsOffColumns(said) : null;
   }
 
-  /** Only before the row is written: later the failover module alone names the primary. */
+  /** Sets the initial primary. It has no effect after the row is inserted. */
   void startWithPrimary(UUID node) {
     primaryNode = node;
   }
@@ -173,7 +173,7 @@ public class ClusterEntity {
     try {
       return JSON.writeValueAsString(PolicyForm.of(policy));
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("a policy is always writable", impossible);
+      throw new IllegalStateException("Could not serialize the policy", impossible);
     }
   }
 
@@ -181,7 +181,8 @@ public class ClusterEntity {
     try {
       return JSON.readValue(column, PolicyForm.class).or(Policy.FASTEST);
     } catch (JsonProcessingException damaged) {
-      throw new IllegalStateException("cluster.policy holds no policy", damaged);
+      throw new IllegalStateException(
+          "The column cluster.policy does not contain a valid policy", damaged);
     }
   }
 }

@@ -6,7 +6,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.HandsOff;
 import org.jspecify.annotations.Nullable;
 
-/** Who keeps hands off, since when, and why; every column null where nobody said. */
+/** The embedded columns for pause or maintenance details. All are null if none were recorded. */
 @Embeddable
 public class HandsOffColumns {
   private @Nullable String actorKind;
@@ -26,7 +26,7 @@ public class HandsOffColumns {
     this.until = said.until();
   }
 
-  /** Null where nobody said. */
+  /** Returns null if no details were recorded. */
   static @Nullable HandsOff read(@Nullable HandsOffColumns columns) {
     return columns == null ? null : columns.read();
   }

@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.domain.HandsOffEnds;
 
-/** Has pauses and maintenances end at the time that was given for them; any observer does it. */
+/** Ends expired pauses and maintenance periods. It runs on every instance. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -36,7 +36,7 @@ public class HandsOffTimer {
     timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("hands off", false));
   }
 
-  /** Memory says whether it is worth to ask; what is stored decides. */
+  /** Checks memory first to avoid a query. The stored state is authoritative. */
   @Timeout
   void end() {
     if (HandsOffEnds.of(inventory.clusters(), time.now()).isEmpty()) {
@@ -45,7 +45,10 @@ public class HandsOffTimer {
     try {
       editor.endHandsOff();
     } catch (ControlDatabaseException away) {
-      LOG.log(System.Logger.Level.DEBUG, "What was set aside for a time is ended later", away);
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "Could not end an expired pause or maintenance period; retrying",
+          away);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.failoverdashboard.regions.api.time.Ids;
 
-/** Says what changed in the inventory as events to be remembered. */
+/** Converts inventory changes to history events. */
 @Dependent
 class InventoryEvents {
   private final Ids ids;
@@ -36,14 +36,14 @@ class InventoryEvents {
         .stream().map(change -> event(change, told(edit, change, actor), actor, now)).toList();
   }
 
-  /** Hands are kept off as before, for another reason or another time. */
+  /** A repeated pause or maintenance request updates the reason or expiry, so it is recorded. */
   private static boolean isSaidAnew(InventoryEdit edit) {
     return edit instanceof Pause || edit instanceof Maintenance;
   }
 
   private record Told(String type, String reason) {}
 
-  /** What an operator gave a reason for is told with it, and by its own name. */
+  /** Pause and maintenance have their own event types and carry the user's reason. */
   private static Told told(InventoryEdit edit, InventoryChange change, Actor actor) {
     if (edit instanceof Pause pause) {
       String type = pause.paused() ? "cluster.paused" : "cluster.resumed";

@@ -29,7 +29,7 @@ final class InventoryRows {
   private final List<RegionEntity> regions;
   private final List<ClusterEntity> clusters;
 
-  /** Reads them. */
+  /** Loads all rows. */
   InventoryRows(EntityManager entities, Sealer sealer, Ids ids) {
     this.entities = entities;
     this.sealer = sealer;
@@ -92,7 +92,7 @@ final class InventoryRows {
     return access;
   }
 
-  /** Makes the rows what the draft says. Regions come first and go last: nodes stand in them. */
+  /** Applies a draft. Regions are created first and deleted last, because nodes reference them. */
   void write(Draft draft) {
     draft.after().regions().forEach(this::write);
     for (DeclaredCluster cluster : draft.after().clusters()) {

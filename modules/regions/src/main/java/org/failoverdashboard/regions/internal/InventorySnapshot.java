@@ -19,7 +19,7 @@ import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.failoverdashboard.regions.internal.secrets.StoredPatroni;
 import org.jspecify.annotations.Nullable;
 
-/** Everything the control database said of the inventory in one reading. */
+/** An immutable snapshot of the inventory as read from the control database. */
 record InventorySnapshot(
     List<Region> regions,
     List<Cluster> clusters,
@@ -45,9 +45,9 @@ record InventorySnapshot(
   }
 
   /**
-   * The clusters whose last change a later reading does not have, since the control database failed
-   * over without its last second: with it people may have said that something must not be done. A
-   * Patroni that decides was told itself.
+   * Returns the clusters whose latest change is missing from a newer read, as can happen after a
+   * control database failover. The lost change may have forbidden an action. Patroni clusters count
+   * only if they were paused.
    */
   List<Cluster> changesLostIn(InventorySnapshot read) {
     return clusters.stream()
@@ -104,7 +104,7 @@ record InventorySnapshot(
     return term < known.term() ? known : known.in(term, primary);
   }
 
-  /** In the words in which people declare it. */
+  /** Converts the snapshot to its declared form. */
   DeclaredInventory declared() {
     return new DeclaredInventory(
         regions.stream().map(DeclaredRegion::of).toList(),
@@ -127,7 +127,8 @@ record InventorySnapshot(
   private static DeclaredNode declared(Node node, boolean primary, Map<NodeId, StoredAccess> all) {
     StoredAccess access = all.get(node.id());
     if (access == null) {
-      throw new IllegalStateException("node " + node.name() + " was read without its access");
+      throw new IllegalStateException(
+          "node " + node.name() + " was loaded without its credentials");
     }
     String host = node.replicationAddress().host();
     int port = node.replicationAddress().port();

@@ -35,21 +35,20 @@ import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inventory's tables. Every method is one transaction.
+ * Reads and writes the inventory tables, with one transaction per method.
  *
- * <p>Edits come one after the other: what was checked against the whole inventory still holds when
- * it is written, whichever instance edits at the same time.
+ * <p>Edits are serialized across instances, so validation results still hold when they are written.
  */
 @ApplicationScoped
 public class InventoryStore implements MemoryInventory.Source {
-  /** Any number that no other advisory lock of this program uses. */
+  /** An arbitrary key that no other advisory lock uses. */
   private static final long EDIT_LOCK = 0x696E_7665_6E74_6F72L;
 
   private static final String CHANGE_LOST =
-      "the control database went back, and the last change of this cluster is gone: see its policy,"
-          + " nodes and maintenance, make the change again, and resume";
+      "the control database lost the last change to this cluster; check its policy,"
+          + " nodes and maintenance state, repeat the change, then resume the cluster";
 
-  /** Of the rows as they are, since not whatever changes them raises a version. */
+  /** Hashes the row contents, because not every change increments a version. */
   private static final String REVISION =
       """
       select encode(sha256(convert_to(concat_ws(';',
@@ -86,14 +85,14 @@ public class InventoryStore implements MemoryInventory.Source {
     lock();
     InventoryRows rows = rows();
     for (Cluster cluster : known) {
-      // Another observer may have done it.
+      // Another instance may already have paused it.
       rows.cluster(cluster.name())
           .filter(row -> row.version() < cluster.version() && !row.paused())
           .ifPresent(row -> pauseAgain(cluster));
     }
   }
 
-  /** As it was said, where what is gone was a pause. */
+  /** Restores the original details if the lost change was itself a pause. */
   private void pauseAgain(Cluster known) {
     HandsOff said = known.pausedBy();
     if (known.paused() && said != null) {
@@ -109,11 +108,12 @@ public class InventoryStore implements MemoryInventory.Source {
     return settled(Drafter.draft(edit, rows.toKnown()), rows);
   }
 
-  /** Ends every pause and maintenance whose time is over by now, and returns what it ended. */
+  /** Ends all expired pauses and maintenance periods and returns the edits. */
   @Transactional
   List<InventoryEdit> endHandsOff(Actor actor) {
     lock();
-    // One observer's clock may be wrong, and automatic failover would begin amid the work.
+    // Uses the database clock, so that one instance's wrong clock cannot resume failover
+    // early.
     Number now =
         (Number)
             entities
@@ -142,7 +142,7 @@ public class InventoryStore implements MemoryInventory.Source {
       entities.unwrap(Session.class).doWork(connection -> more.write(connection, actor));
     }
     if (draft.changesAnything() || keepsHandsOff(edit)) {
-      // As fine as the database keeps it, so that what is told is what is stored.
+      // Uses the database's precision, so that the events match the rows.
       Instant now = time.now().truncatedTo(ChronoUnit.MICROS);
       keepHandsOff(edit, rows, actor, now);
       tell(happened.of(edit, draft.changes(), actor, now));
@@ -150,19 +150,19 @@ public class InventoryStore implements MemoryInventory.Source {
     return draft;
   }
 
-  /** Also where they are kept off already: for another reason or another time. */
+  /** Also true for a repeated request, which may change the reason or expiry. */
   private static boolean keepsHandsOff(InventoryEdit edit) {
     return (edit instanceof Pause pause && pause.paused())
         || (edit instanceof Maintenance maintenance && maintenance.on());
   }
 
-  /** Edits wait for each other until they are committed, so their events are in their order. */
+  /** Appends under the edit lock, so that events are in commit order. */
   private void tell(List<DomainEvent> told) {
     entities.flush();
     entities.unwrap(Session.class).doWork(connection -> events.append(connection, told));
   }
 
-  /** Who said so stands beside what was said; what ended took it along. */
+  /** Stores who requested a pause or maintenance, or clears that when it ends. */
   private void keepHandsOff(InventoryEdit edit, InventoryRows rows, Actor actor, Instant now) {
     if (edit instanceof Pause pause) {
       rows.cluster(pause.cluster())
@@ -184,7 +184,7 @@ public class InventoryStore implements MemoryInventory.Source {
     return new InventoryRows(entities, sealer, ids);
   }
 
-  /** A password that is sent again is no change. */
+  /** Treats a resubmitted, identical password as unchanged. */
   private Draft settled(Draft draft, InventoryRows rows) {
     return draft.settled(cluster ->
         patroniSettled(cluster, rows)

@@ -19,10 +19,10 @@ import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inventory as last read.
+ * Caches the inventory in memory.
  *
- * <p>Readers see one snapshot as a whole, never a mixture of two readings. A cluster's term never
- * goes back, whatever a slow reading brings, and no cluster is acted on whose last change is gone.
+ * <p>Invariants: readers see one consistent snapshot. A cluster's term never decreases, even after
+ * a stale read. A cluster whose last change was lost is paused.
  */
 final class MemoryInventory implements Inventory {
   private static final System.Logger LOG = System.getLogger(MemoryInventory.class.getName());
@@ -34,13 +34,13 @@ final class MemoryInventory implements Inventory {
   private final Runnable changed;
   private final Object reading = new Object();
 
-  /** Of what was read last; null before the first reading. */
+  /** The revision of the last read; null before the first. */
   private @Nullable String revision;
 
   private volatile InventorySnapshot snapshot = InventorySnapshot.EMPTY;
 
   /**
-   * @param changed told after each change
+   * @param changed called after each change
    */
   MemoryInventory(
       ControlDatabase database,
@@ -95,7 +95,7 @@ final class MemoryInventory implements Inventory {
         .map(stored -> passwords.of(cluster, stored));
   }
 
-  /** Without opening the password: this is asked at every probe. */
+  /** Avoids decrypting the password, because this is called for every probe. */
   @Override
   public boolean hasPatroni(ClusterId cluster) {
     return snapshot.patroni().containsKey(cluster);
@@ -106,19 +106,19 @@ final class MemoryInventory implements Inventory {
     if (!database.migrated()) {
       return;
     }
-    // One reading at a time: a slow one must not replace what a later one has found.
+    // Reads are serialized, so that a slow one cannot overwrite a newer result.
     synchronized (reading) {
       try {
         readIfAnother();
       } catch (RuntimeException unreadable) {
-        String reason = "The control database did not answer: " + Causes.rootMessage(unreadable);
+        String reason = "The control database is unavailable: " + Causes.rootMessage(unreadable);
         LOG.log(System.Logger.Level.DEBUG, reason, unreadable);
         database.silent(reason);
       }
     }
   }
 
-  /** The revision is asked for first: what changes before the reading is read once more. */
+  /** Reads the revision first, so that a concurrent change triggers another reload. */
   private void readIfAnother() {
     String current = source.revision();
     if (current.equals(revision)) {
@@ -135,7 +135,7 @@ final class MemoryInventory implements Inventory {
     }
   }
 
-  /** Where that cannot be done now they stay as they are known; the next reading tries again. */
+  /** If pausing fails, keeps the cached clusters and retries at the next refresh. */
   private InventorySnapshot paused(List<Cluster> lost, InventorySnapshot read) {
     try {
       source.pause(lost);
@@ -144,7 +144,9 @@ final class MemoryInventory implements Inventory {
       String names = lost.stream().map(Cluster::name).collect(Collectors.joining(", "));
       LOG.log(
           System.Logger.Level.WARNING,
-          "The control database lost the last change of " + names + ", and cannot be told to pause",
+          "The control database lost the last change to "
+              + names
+              + ", and pausing failed. It will be retried",
           notNow);
       return read.with(lost);
     }
@@ -166,20 +168,19 @@ final class MemoryInventory implements Inventory {
     changed.run();
   }
 
-  /** Where the inventory is read from. All throw an unchecked exception when it does not answer. */
+  /**
+   * The storage behind the cache. Its methods throw an unchecked exception if it is unavailable.
+   */
   interface Source {
-    /**
-     * Differs from the one before whenever anything of the inventory does; costs far less than
-     * reading it.
-     */
+    /** Returns a cheap fingerprint that changes whenever the inventory does. */
     String revision();
 
     InventorySnapshot read();
 
     /**
-     * Pauses clusters whose last change is gone, until a person has looked at them.
+     * Pauses clusters whose last change was lost, until a user reviews them.
      *
-     * @param known as they were with that change
+     * @param known the clusters including that change
      */
     void pause(List<Cluster> known);
   }

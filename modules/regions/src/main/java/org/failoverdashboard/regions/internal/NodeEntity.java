@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.domain.DeclaredNode;
 import org.failoverdashboard.regions.internal.secrets.StoredAccess;
 import org.jspecify.annotations.Nullable;
 
-/** A row of {@code node}. Changed only through its cluster. */
+/** The JPA entity for a node. It is modified only through its cluster. */
 @Entity
 @Table(name = "node")
 public class NodeEntity {

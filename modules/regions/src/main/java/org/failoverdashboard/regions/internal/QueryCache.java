@@ -13,13 +13,12 @@ import org.failoverdashboard.regions.api.edits.QueryCounts;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Answers of what is asked often, kept for a short while.
+ * Caches the results of frequent inventory queries for a few seconds.
  *
- * <p>Invariants: it never holds more than {@value #MOST} answers, and none longer than twice its
- * time to live. What this instance has written is forgotten before the writer is answered; what
- * another has written, as soon as Redis tells of it, or with the time to live where Redis is gone.
- * When that has passed, one who asks reads again, and the others are answered with what is known
- * until that one is done: were all of them to wait, they would take every thread of the server.
+ * <p>Invariants: it holds at most {@value #MOST} entries, each for at most twice the time to live.
+ * A local write invalidates it before returning. Another instance's write invalidates it through
+ * Redis, or by expiry if Redis is unavailable. One caller refreshes an expired entry while the
+ * others get the stale value, so that waiting callers cannot exhaust the server's threads.
  */
 @OneInstance
 final class QueryCache implements QueryCounts {
@@ -27,14 +26,14 @@ final class QueryCache implements QueryCounts {
   private static final int MOST = 64;
 
   /**
-   * What is asked.
+   * A typed cache key.
    *
-   * @param <T> of the answer; it must not be changed by whoever gets it
+   * @param <T> the result type; callers must not modify results
    */
-  @SuppressWarnings("UnusedTypeParameter") // it ties the answer to the question
+  @SuppressWarnings("UnusedTypeParameter") // links the result type to the key
   record Query<T>(String name) {}
 
-  /** What is read while everything is forgotten stays with the generation in which it was asked. */
+  /** The generation keeps a load that overlaps an invalidation from being served afterwards. */
   private record Key(Query<?> query, long generation) {}
 
   private record Answer(Object value, long readNanos, AtomicBoolean readAgain) {}
@@ -57,11 +56,8 @@ final class QueryCache implements QueryCounts {
             .build();
   }
 
-  /**
-   * The answer at hand, or the one that is read now; where none is at hand, who asks the same
-   * meanwhile waits for it.
-   */
-  @SuppressWarnings("unchecked") // under a query there is only ever an answer of its type
+  /** Returns the cached result or loads it. Concurrent callers share the initial load. */
+  @SuppressWarnings("unchecked") // a key only ever maps to a result of its type
   <T extends Object> T answer(Query<T> query, Supplier<T> read) {
     Key key = new Key(query, generation.get());
     Answer answer = answers.get(key, _ -> read(read));
@@ -88,7 +84,7 @@ final class QueryCache implements QueryCounts {
     }
   }
 
-  /** Whatever was read before, or is being read now, answers nobody who asks from now on. */
+  /** Invalidates all entries, including those that are being loaded. */
   void forget() {
     generation.incrementAndGet();
     answers.invalidateAll();

@@ -11,7 +11,7 @@ import org.failoverdashboard.regions.domain.DeclaredRegion;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.type.SqlTypes;
 
-/** A row of {@code region}. */
+/** The JPA entity for a region. */
 @Entity
 @Table(name = "region")
 public class RegionEntity {
@@ -36,7 +36,7 @@ public class RegionEntity {
     take(region);
   }
 
-  /** Takes over everything but the code, which never changes, and the version. */
+  /** Updates all fields except the code and the version. */
   final void take(DeclaredRegion region) {
     name = region.name();
     latitude = region.latitude();

@@ -21,7 +21,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.failoverdashboard.regions.internal.secrets.SecretKeys;
 
-/** Puts the inventory together and offers it, the clock and new ids for injection. */
+/** Produces the CDI beans for the inventory, clock, id generator and secret cipher. */
 @ApplicationScoped
 class RegionsBeans {
   @Produces

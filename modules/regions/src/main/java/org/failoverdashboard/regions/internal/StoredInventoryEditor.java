@@ -31,7 +31,9 @@ import org.failoverdashboard.regions.internal.QueryCache.Query;
 import org.failoverdashboard.regions.internal.servers.ServerCheck;
 import org.jspecify.annotations.Nullable;
 
-/** Edits: first the servers are asked, then all is written at once, with the events of it. */
+/**
+ * Applies inventory edits: it checks the servers, then writes the changes and events atomically.
+ */
 @ApplicationScoped
 public class StoredInventoryEditor implements InventoryEditor {
   private static final String INTEGRITY_VIOLATION = "23";
@@ -84,7 +86,8 @@ public class StoredInventoryEditor implements InventoryEditor {
             ? more.changes()
             : List.of();
     if (options.checkServers()) {
-      // Outside of the transaction that writes: a silent server must not hold up other edits.
+      // Runs outside the transaction, so that an unresponsive server does not block other
+      // edits.
       servers.check(planned);
     }
     if (options.dryRun()) {
@@ -111,9 +114,9 @@ public class StoredInventoryEditor implements InventoryEditor {
   }
 
   /**
-   * Ends every pause and maintenance whose time is over. Only then others are told, and of what was
-   * ended here alone: what memory says may have been paused anew, and whoever is silent holds up no
-   * other cluster.
+   * Ends expired pauses and maintenance periods. Listeners are notified afterwards, and only of
+   * what this call ended, because a pause may have been renewed and a slow listener must not delay
+   * other clusters.
    */
   void endHandsOff() {
     List<InventoryEdit> ended = asking(() -> store.endHandsOff(Actor.rule("time-is-over")));
@@ -126,7 +129,7 @@ public class StoredInventoryEditor implements InventoryEditor {
     }
   }
 
-  /** Nobody is there to be told: readiness says it for as long as it is so. */
+  /** Logs a failure, because there is no user to report it to. Readiness also shows it. */
   private void tellOfEnd(Pause pause) {
     try {
       tell(pause);
@@ -145,16 +148,14 @@ public class StoredInventoryEditor implements InventoryEditor {
   }
 
   /**
-   * Says what a failed transaction means to whoever wanted it.
+   * Translates a failed transaction for the caller.
    *
-   * @return what is to be thrown instead; the failure itself when it says enough, or is a fault of
-   *     this program
+   * @return the exception to throw; the original if it is not a database error
    */
   private static RuntimeException explained(RuntimeException failure) {
     if (find(failure, OptimisticLockException.class).isPresent()) {
       return new InventoryConflictException(
-          "",
-          "somebody else changed the same at this moment; read it again and repeat your change");
+          "", "the object was modified concurrently; reload it and repeat your change");
     }
     Optional<SQLException> sql = find(failure, SQLException.class);
     if (sql.isEmpty()) {
@@ -162,10 +163,10 @@ public class StoredInventoryEditor implements InventoryEditor {
     }
     if (String.valueOf(sql.get().getSQLState()).startsWith(INTEGRITY_VIOLATION)) {
       return new InventoryConflictException(
-          "", "it does not fit what is stored: " + Causes.rootMessage(failure));
+          "", "the change conflicts with stored data: " + Causes.rootMessage(failure));
     }
     return new ControlDatabaseException(
-        "The control database did not answer: " + Causes.rootMessage(failure), failure);
+        "The control database is unavailable: " + Causes.rootMessage(failure), failure);
   }
 
   private static <T extends Throwable> Optional<T> find(Throwable failure, Class<T> wanted) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every way to declare something wrong is refused at its field, with a sentence that helps. */
+/** Tests that each invalid value is reported on its field with a useful message. */
 class BadInputTest {
   private static final YAMLMapper YAML = new YAMLMapper();
 
@@ -34,27 +34,27 @@ class BadInputTest {
       delimiter = '|',
       textBlock =
           """
-          name: n2, region: eu-west-1 | name: n2, region: mars         | clusters[0].nodes[1].region | there is no region mars; declare it first
-          name: n2,                   | name: n1,                      | clusters[0].nodes[1].name   | n1 stands here twice
+          name: n2, region: eu-west-1 | name: n2, region: mars         | clusters[0].nodes[1].region | there is no region mars; create it first
+          name: n2,                   | name: n1,                      | clusters[0].nodes[1].name   | n1 is listed twice
           host: db2                   | host: DB1                      | clusters[0].nodes[1].host   | is already the address of orders/n1
           host: db2                   | host: "db2/x?socketFactory=y"  | clusters[0].nodes[1].host   | must be a host name
           host: db2                   | host: "::1"                    | clusters[0].nodes[1].host   | must be a host name
           host: db2,                  | port: 5433,                    | clusters[0].nodes[1].host   | is missing
           host: db2                   | host: db2, port: 0             | clusters[0].nodes[1].port   | must be between 1 and 65535, was 0
           host: db2                   | host: db2, replication_port: 70000 | clusters[0].nodes[1].replication_port | must be between 1 and 65535
-          role: standby               | role: primary                  | clusters[0].nodes[1].role   | n1 is declared as it
+          role: standby               | role: primary                  | clusters[0].nodes[1].role   | n1 already has that role
           role: standby               | role: leader                   | clusters[0].nodes[1].role   | must be primary or standby
           role: standby               | promotion: maybe               | clusters[0].nodes[1].promotion | must be allowed or never
           role: standby               | priority: 5000                 | clusters[0].nodes[1].priority | must be between -1000 and 1000
           role: standby               | database: "a?b=c"              | clusters[0].nodes[1].database | must be the name of a database
           name: n2,                   | name: N_2,                     | clusters[0].nodes[1].name   | lower-case letters, digits or dashes
           host: db2, user: u,         | host: db2,                     | clusters[0].nodes[1].user   | is missing
-          host: db2, user: u, password: p | host: db2, user: u         | clusters[0].nodes[1].password | is missing; give password, or
+          host: db2, user: u, password: p | host: db2, user: u         | clusters[0].nodes[1].password | is missing; specify password, or
           host: db2, user: u, password: p | host: db2, user: u, password: ""  | clusters[0].nodes[1].password | must have 1 to 1000 characters
-          host: db2,                  | host: db2, password_reference: "env:X", | clusters[0].nodes[1].password | say only one of
+          host: db2,                  | host: db2, password_reference: "env:X", | clusters[0].nodes[1].password | specify only one of
           host: db2, user: u, password: p | host: db2, user: u, password_reference: "vault:x" | clusters[0].nodes[1].password_reference | must be env:NAME
-          host: db2, user: u, password: p | host: db2, user: u, password_reference: "env:FAILOVER_SECRET_KEY" | clusters[0].nodes[1].password_reference | none of its own secrets
-          host: db2, user: u, password: p | host: db2, user: u, password_reference: "env:FAILOVER_KEYSTORE_PASSWORD" | clusters[0].nodes[1].password_reference | none of its own secrets
+          host: db2, user: u, password: p | host: db2, user: u, password_reference: "env:FAILOVER_SECRET_KEY" | clusters[0].nodes[1].password_reference | does not start with FAILOVER_
+          host: db2, user: u, password: p | host: db2, user: u, password_reference: "env:FAILOVER_KEYSTORE_PASSWORD" | clusters[0].nodes[1].password_reference | does not start with FAILOVER_
           silence_limit_ms: 500       | lag_warning_ms: -1             | clusters[0].policy.lag_warning_ms | must not be negative, was -1
           silence_limit_ms: 500       | max_loss_bytes: -5             | clusters[0].policy.max_loss_bytes | must not be negative
           silence_limit_ms: 500       | silence_limit_ms: 3600000      | clusters[0].policy.silence_limit_ms | must be between 50 and 600000
@@ -74,17 +74,17 @@ class BadInputTest {
           silence_limit_ms: 500       | region_order: [mars]           | clusters[0].policy.region_order[0] | there is no region mars
           silence_limit_ms: 500       | region_order: [eu-west-1, eu-west-1] | clusters[0].policy.region_order[1] | is listed twice
           policy: {silence_limit_ms: 500} | tags: [ok, Production]     | clusters[0].tags[1]         | must be 1 to 40 lower-case letters
-          policy: {silence_limit_ms: 500} | tags: [a, b, a]            | clusters[0].tags[2]         | a stands here twice
+          policy: {silence_limit_ms: 500} | tags: [a, b, a]            | clusters[0].tags[2]         | a is listed twice
           policy: {silence_limit_ms: 500} | tags: [a, ""]              | clusters[0].tags[1]         | is missing; must be 1 to 40
           policy: {silence_limit_ms: 500} | tags: [~]                  | clusters[0].tags[0]         | is missing; must be 1 to 40
-          policy: {silence_limit_ms: 500} | tags: [a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q] | clusters[0].tags | must be at most 16, were 17
+          policy: {silence_limit_ms: 500} | tags: [a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q] | clusters[0].tags | must have at most 16 entries, but has 17
           longitude: -6.2             | longitude: 6, tags: [two words] | regions[0].tags[0]       | must be 1 to 40 lower-case letters
           latitude: 53.3              | latitude: 91                   | regions[0].latitude         | must be degrees between -90.0 and 90.0
           longitude: -6.2             | longitude: 181                 | regions[0].longitude        | must be degrees between -180.0 and 180.0
           latitude: 53.3,             | failure_domain: "",            | regions[0].latitude         | is missing
           latitude: 53.3,             | failure_domain: "", latitude: 1, | regions[0].failure_domain | must not be empty
           """)
-  void isRefusedAtItsField(String good, String bad, String field, String reason) {
+  void reportsErrorOnInvalidField(String good, String bad, String field, String reason) {
     assertThat(GOOD).contains(good);
     assertThatThrownBy(() -> importing(GOOD.replace(good, bad)))
         .asInstanceOf(type(InvalidInputException.class))
@@ -95,7 +95,7 @@ class BadInputTest {
   }
 
   @Test
-  void everythingThatIsWrongIsSaidAtOnce() {
+  void reportsAllViolationsTogether() {
     String bad = GOOD.replace("host: db2", "host: \"\", port: -1").replace("53.3", "123");
     assertThatThrownBy(() -> importing(bad))
         .hasMessageContaining("regions[0].latitude")

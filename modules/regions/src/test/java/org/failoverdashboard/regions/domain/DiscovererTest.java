@@ -55,7 +55,7 @@ class DiscovererTest {
   }
 
   @Test
-  void standbysAreFoundFromThePrimaryAlsoBehindOthers() {
+  void findsCascadingStandbysFromPrimary() {
     threeInARow();
     assertThat(from(P, Map.of()).servers())
         .containsExactly(
@@ -73,17 +73,17 @@ class DiscovererTest {
   }
 
   @Test
-  void aStandbyThatDoesNotAnswerIsNotedWithWhatToDo() {
+  void reportsUnreachableStandbyWithRemedy() {
     primary(P, new Standby("s", "10.0.0.2"));
     var found = from(P, Map.of());
     assertThat(found.servers()).hasSize(1);
     assertThat(found.notes())
         .containsExactly(
-            "Standby s was not found at 10.0.0.2:5432: refused. Say where it is under addresses: 10.0.0.2=HOST:PORT");
+            "Standby s was not found at 10.0.0.2:5432: refused. Specify its address under addresses: 10.0.0.2=HOST:PORT");
   }
 
   @Test
-  void anAddressThatWasGivenGoesFirst() {
+  void prefersAddressOverride() {
     HostPort elsewhere = new HostPort("db2.example", 6000);
     primary(P, new Standby("s", "10.0.0.2"));
     standby(elsewhere, "s", P);
@@ -93,7 +93,7 @@ class DiscovererTest {
 
   /** As behind one gateway, where one address was given for a name that both have. */
   @Test
-  void theSecondOfOneNameAndOneAddressIsNoted() {
+  void reportsStandbysWithSameNameAndAddress() {
     HostPort second = new HostPort("10.0.0.1", 5433);
     Standby twin = new Standby("15/main", "10.0.0.1");
     servers.put(P, new ServerFacts(false, "77", "1", "15/main", null, null, List.of(twin, twin)));
@@ -102,12 +102,12 @@ class DiscovererTest {
     assertThat(from(P, Map.of("15/main", second)).notes())
         .singleElement()
         .asString()
-        .contains("give each its application_name")
+        .contains("Give each a unique application_name")
         .doesNotContain("HOST:PORT");
   }
 
   @Test
-  void anAddressForAStandbyOnThePrimarysHostDoesNotLeadAwayFromThePrimary() {
+  void overrideForColocatedStandbyDoesNotHidePrimary() {
     HostPort second = new HostPort("10.0.0.1", 5433);
     primary(P, new Standby("s", "10.0.0.1"), new Standby("t", "10.0.0.2"));
     standby(second, "s", P);
@@ -120,13 +120,13 @@ class DiscovererTest {
 
     servers.remove(P);
     assertThat(from(S, Map.of("10.0.0.1", second)).notes())
-        .contains("No primary was found: begin with its address.")
+        .contains("No primary was found. Start discovery from the primary's address.")
         .anyMatch(note -> note.contains("not found at 10.0.0.1:5432: refused"));
   }
 
   /** It goes on without a standby that is away, though its address and region were given. */
   @Test
-  void whatIsGivenForAStandbyThatIsAwayIsNoted() {
+  void reportsOverridesForUnavailableStandby() {
     primary(P);
     DiscoveryForm form =
         new DiscoveryForm(
@@ -147,12 +147,12 @@ class DiscovererTest {
     assertThat(proposal.complete()).isFalse();
     assertThat(proposal.notes())
         .containsExactly(
-            "addresses names 10.0.0.2; standbys and upstreams were seen as nothing",
-            "regions names s; the nodes are p");
+            "addresses has unknown keys: 10.0.0.2; valid keys: none",
+            "regions has unknown keys: s; the nodes are p");
   }
 
   @Test
-  void aSearchThatIsCutShortSaysSo() {
+  void reportsServerLimit() {
     List<Standby> many =
         IntStream.range(0, 120).mapToObj(i -> new Standby("s" + i, "10.1.0." + i)).toList();
     primary(P, many.toArray(Standby[]::new));
@@ -164,13 +164,13 @@ class DiscovererTest {
 
     assertThat(found.notes())
         .containsExactly(
-            "The search ended after 100 servers, and 21 more may belong to it. Declare those as its nodes.");
+            "Discovery stopped after 100 servers, and 21 more may belong to the cluster. Add them as nodes manually.");
     assertThat(proposal(asked("billing"), found).complete()).isFalse();
   }
 
   /** As in containers, whose names only they know. */
   @Test
-  void anUpstreamByAnInnerAddressIsNotLookedForFromThePrimaryAndMayBeNamedFromAStandby() {
+  void internalUpstreamAddressNeedsOverrideOnlyWhenStartingFromStandby() {
     primary(P, new Standby("s", "10.0.0.2"));
     standby(S, "s", new HostPort("pg1", 5432));
 
@@ -181,7 +181,7 @@ class DiscovererTest {
   }
 
   @Test
-  void noNodeGetsTheNumberUnderWhichAnotherStreams() {
+  void generatedNameAvoidsApplicationNames() {
     servers.put(
         P,
         new ServerFacts(
@@ -200,7 +200,7 @@ class DiscovererTest {
   }
 
   @Test
-  void aRegionOfANodeThatIsNotThereIsRefused() {
+  void rejectsRegionForUnknownNode() {
     primary(P);
     DiscoveryForm form =
         new DiscoveryForm(
@@ -218,32 +218,32 @@ class DiscovererTest {
 
     assertThatThrownBy(() -> proposal(form, from(P, Map.of())))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("names db2; the nodes are p");
+        .hasMessageContaining("has unknown keys: db2; the nodes are p");
     assertThat(DiscoveryForms.proposal(form, from(P, Map.of()), false).notes())
         .as("to a user who is not shown it, it may be there")
-        .contains("regions names db2; the nodes are p");
+        .contains("regions has unknown keys: db2; the nodes are p");
   }
 
   @Test
-  void thePrimaryAtTheStandbysAddressIsNotTakenForIt() {
+  void doesNotMistakePrimaryForStandby() {
     primary(P, new Standby("s", "10.0.0.1"));
     var found = from(P, Map.of());
     assertThat(found.servers()).extracting(Found::name).containsExactly("p");
-    assertThat(found.notes()).singleElement().asString().contains("its primary answers there");
+    assertThat(found.notes()).singleElement().asString().contains("its primary has that address");
   }
 
   @Test
-  void anotherClustersServerIsNotTaken() {
+  void excludesServerOfAnotherCluster() {
     primary(P, new Standby("s", "10.0.0.2"));
     servers.put(S, new ServerFacts(true, "99", "s", "", "s", null, List.of()));
     assertThat(from(P, Map.of()).notes())
         .singleElement()
         .asString()
-        .contains("another cluster's server");
+        .contains("belongs to another cluster");
   }
 
   @Test
-  void thePrimaryStreamsFromWhereItsStandbysSayTheyStream() {
+  void readsReplicationAddressFromStandbys() {
     HostPort internal = new HostPort("192.168.0.1", 5432);
     primary(P, new Standby("s", "10.0.0.2"));
     standby(S, "s", internal);
@@ -253,7 +253,7 @@ class DiscovererTest {
 
   /** As pg_createcluster names all servers of a cluster. */
   @Test
-  void standbysOfOneNameAreAllFoundAndGetNamesOfTheirOwn() {
+  void assignsUniqueNamesToStandbysWithSameName() {
     Standby second = new Standby("15/main", "10.0.0.2");
     Standby third = new Standby("15/main", "10.0.0.3");
     servers.put(
@@ -268,7 +268,7 @@ class DiscovererTest {
           .extracting(NodeForm::name)
           .containsExactlyInAnyOrder("billing-1", "billing-2", "billing-3");
       assertThat(proposal.notes())
-          .filteredOn(note -> note.contains("cannot tell them apart"))
+          .filteredOn(note -> note.contains("cannot distinguish them"))
           .hasSize(2)
           .allMatch(note -> note.contains("application_name=billing-"));
     }
@@ -276,7 +276,7 @@ class DiscovererTest {
 
   /** As RPM packages leave them. What creating the cluster would refuse is said before. */
   @Test
-  void serversThatHaveNoNameAreNumberedAndEachWithoutARegionIsSaid() {
+  void numbersUnnamedServersAndReportsMissingRegions() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
     servers.put(P, new ServerFacts(false, "77", "1", "", null, null, List.of(second)));
     servers.put(S, new ServerFacts(true, "77", "2", "", null, P, List.of()));
@@ -293,7 +293,7 @@ class DiscovererTest {
   }
 
   @Test
-  void aStandbyThatIsNotFoundIsSaidThoughAnotherHasItsName() {
+  void reportsMissingStandbyWithSharedName() {
     Standby second = new Standby("walreceiver", "10.0.0.2");
     Standby away = new Standby("walreceiver", "10.0.0.3");
     servers.put(P, new ServerFacts(false, "77", "1", "", null, null, List.of(second, away)));
@@ -303,7 +303,7 @@ class DiscovererTest {
   }
 
   @Test
-  void anAddressMayBeGivenForWhereAStandbyComesFrom() {
+  void acceptsOverrideByClientAddress() {
     HostPort elsewhere = new HostPort("db2.example", 6000);
     primary(P, new Standby("walreceiver", "10.0.0.2"));
     standby(elsewhere, "walreceiver", P);
@@ -317,7 +317,7 @@ class DiscovererTest {
 
   /** As pg_createcluster names them, each at a port of its own. */
   @Test
-  void aNameThatSeveralHaveMovesNoneOfThemAndWhatMovesNobodyIsNoted() {
+  void reportsAmbiguousOrUnusedOverride() {
     HostPort second = new HostPort("10.0.0.2", 5433);
     servers.put(
         P,
@@ -339,9 +339,7 @@ class DiscovererTest {
       assertThat(proposal.complete()).isFalse();
       assertThat(proposal.notes())
           .contains(
-              "addresses names "
-                  + key
-                  + "; standbys and upstreams were seen as 10.0.0.1, 10.0.0.2, 10.0.0.3");
+              "addresses has unknown keys: " + key + "; valid keys: 10.0.0.1, 10.0.0.2, 10.0.0.3");
     }
     assertThat(
             proposal(
@@ -354,7 +352,7 @@ class DiscovererTest {
 
   /** Creating the cluster would refuse it. */
   @Test
-  void aStandbyThatComesByIpv6IsAskedFor() {
+  void requestsOverrideForIpv6Standby() {
     HostPort inner = new HostPort("fd00::1", 5432);
     primary(P, new Standby("s", "fd00::2"));
     standby(S, "s", inner);
@@ -362,7 +360,7 @@ class DiscovererTest {
     assertThat(from(P, Map.of()).notes())
         .singleElement()
         .asString()
-        .endsWith("IPv4 address. Say where it is under addresses: fd00::2=HOST:PORT");
+        .endsWith("IPv4 address. Specify its address under addresses: fd00::2=HOST:PORT");
     assertThat(from(P, Map.of("fd00::2", S)).servers())
         .containsExactly(new Found("p", P, null, true), new Found("s", S, null, false));
   }

@@ -64,7 +64,7 @@ class DrafterTest {
   }
 
   @Test
-  void aWellKnownRegionNeedsNoCoordinatesAndComesAlongWithItsFirstNode() {
+  void createsCloudRegionWithItsFirstNode() {
     ClusterForm cluster =
         new ClusterForm(
             "billing", null, null, null, List.of(node("b1", "primary", "db7", "us-east-1")));
@@ -81,7 +81,7 @@ class DrafterTest {
   }
 
   @Test
-  void whatADocumentDoesNotNameStays() {
+  void keepsObjectsOmittedFromDocument() {
     InventoryForm other = new InventoryForm(List.of(region("us-east-1")), List.of());
     assertThat(draft(new InventoryEdit.Import(other, false)).changes())
         .singleElement()
@@ -89,7 +89,7 @@ class DrafterTest {
   }
 
   @Test
-  void pruningDeletesOnlyInTheListsThatAreThere() {
+  void prunesOnlySubmittedLists() {
     InventoryForm oneNode =
         new InventoryForm(
             null,
@@ -111,14 +111,14 @@ class DrafterTest {
   }
 
   @Test
-  void thePrimaryIsNeverTakenOutOfItsCluster() {
+  void rejectsRemovalOfPrimary() {
     assertThatThrownBy(() -> draft(new InventoryEdit.DeleteNode("orders", "n1", 7)))
         .isInstanceOf(InventoryConflictException.class)
         .hasMessageContaining("switch over");
   }
 
   @Test
-  void noDocumentMakesAnotherNodeThePrimaryOfAKnownCluster() {
+  void importCannotChangePrimary() {
     NodeForm n2 = node("n2", "primary", "db2");
     assertThat(ordersAfter(new InventoryEdit.ReplaceNode("orders", "n2", 7, n2)).primary())
         .map(DeclaredNode::name)
@@ -126,7 +126,7 @@ class DrafterTest {
   }
 
   @Test
-  void aPasswordThatIsNotSentStays() {
+  void keepsOmittedPassword() {
     NodeForm silent =
         new NodeForm(
             null,
@@ -151,7 +151,7 @@ class DrafterTest {
   }
 
   @Test
-  void aPasswordNeverStandsAmongTheDifferences() {
+  void omitsPasswordFromChanges() {
     InventoryForm secret =
         new InventoryForm(
             null, List.of(new ClusterForm("orders", null, null, null, List.of(withPassword()))));
@@ -168,7 +168,7 @@ class DrafterTest {
     assertThat(draft(known, "db9", "hunter2").changesAnything()).isTrue();
     assertThatThrownBy(() -> draft(known, "db9", null))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("password: has to be given again")
+        .hasMessageContaining("password: must be entered again")
         .hasMessageContaining("db2:5432");
   }
 
@@ -219,7 +219,7 @@ class DrafterTest {
   void anOldVersionIsRefused() {
     assertThatThrownBy(() -> draft(new InventoryEdit.ReplacePolicy("orders", 6, PolicyForm.EMPTY)))
         .isInstanceOf(StaleVersionException.class)
-        .hasMessageContaining("you saw version 6, now it is version 7");
+        .hasMessageContaining("you read version 6, but it is now version 7");
     assertThat(
             draft(
                     new InventoryEdit.ReplacePolicy(
@@ -231,7 +231,7 @@ class DrafterTest {
   }
 
   @Test
-  void aNameThatIsTakenIsAConflictAtTheName() {
+  void duplicateNameCausesConflict() {
     assertThatThrownBy(() -> draft(new InventoryEdit.CreateRegion(region("eu-west-1"))))
         .isInstanceOfSatisfying(
             InventoryConflictException.class,
@@ -245,7 +245,7 @@ class DrafterTest {
   }
 
   @Test
-  void aNameThatIsTakenIsToldAlongWithAllElseThatIsWrong() {
+  void reportsDuplicateNameWithOtherViolations() {
     RegionForm wrong = new RegionForm("eu-west-1", "Twice", 91.0, 8.0, null, null);
 
     assertThatThrownBy(() -> draft(new InventoryEdit.CreateRegion(wrong)))
@@ -279,7 +279,7 @@ class DrafterTest {
   }
 
   @Test
-  void whatIsNotThereIsSaidSo() {
+  void reportsUnknownObject() {
     assertThatThrownBy(() -> draft(new InventoryEdit.Pause("payments", true, "why")))
         .isInstanceOf(NotInInventoryException.class);
     assertThatThrownBy(() -> draft(new InventoryEdit.DeleteNode("orders", "n9", 7)))
@@ -287,7 +287,7 @@ class DrafterTest {
   }
 
   @Test
-  void fieldsOfOneThingSentAloneHaveNoPathInFront() {
+  void omitsPathPrefixForSingleObject() {
     assertThatThrownBy(() -> draft(new InventoryEdit.CreateNode("orders", node("n3", null, null))))
         .isInstanceOfSatisfying(
             InvalidInputException.class,
@@ -298,15 +298,15 @@ class DrafterTest {
   }
 
   @Test
-  void anotherNameInTheBodyThanInTheAddressIsRefused() {
+  void rejectsNameThatDiffersFromUrl() {
     assertThatThrownBy(
             () -> draft(new InventoryEdit.ReplaceNode("orders", "n2", 7, node("n3", null, "db2"))))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("never changes");
+        .hasMessageContaining("cannot be changed");
   }
 
   @Test
-  void onlyServersReachedInANewWayAreAsked() {
+  void checksOnlyChangedConnections() {
     InventoryForm form =
         new InventoryForm(
             null,
@@ -337,7 +337,7 @@ class DrafterTest {
 
   /** Whoever reads the inventory does not see the password, and may send the rest again. */
   @Test
-  void wherePatroniIsStaysUntilItIsSaidAnew() {
+  void keepsOmittedPatroniAddress() {
     PatroniApi api = new PatroniApi(true, 8008, "op", null);
     DeclaredCluster stored = orders().inventory().cluster("orders").orElseThrow().withPatroni(api);
     KnownInventory known =
@@ -355,18 +355,18 @@ class DrafterTest {
 
   /** The password that is stored would go there in plain text. */
   @Test
-  void anotherAddressOfPatroniNeedsThePasswordAnew() {
+  void changedPatroniAddressRequiresPassword() {
     assertThatThrownBy(() -> with(orders(), "http://op@{host}:8008"))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("needs the password of its user");
+        .hasMessageContaining("must include the user's password");
     assertThatThrownBy(() -> with(orders(), "https://example.com:8008"))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("must be like https://{host}:8008");
+        .hasMessageContaining("must have the form https://{host}:8008");
   }
 
   /** Nothing would protect the cluster from two that fail it over. */
   @Test
-  void patroniIsNotDeclaredWhereItCannotBeAsked() {
+  void rejectsHostThatIsInvalidInPatroniUrl() {
     InventoryForm odd =
         new InventoryForm(
             null,
@@ -381,7 +381,8 @@ class DrafterTest {
 
     assertThatThrownBy(() -> draft(new InventoryEdit.Import(odd, false)))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("clusters[0].nodes[1].host: Patroni cannot be asked at pg_2");
+        .hasMessageContaining(
+            "clusters[0].nodes[1].host: The Patroni API cannot be reached at pg_2");
   }
 
   @Test
@@ -409,7 +410,7 @@ class DrafterTest {
   }
 
   @Test
-  void whoStopsOrMaintainsSaysWhy() {
+  void pauseAndMaintenanceRequireReason() {
     for (InventoryEdit edit :
         List.of(
             new InventoryEdit.Pause("orders", true, null),

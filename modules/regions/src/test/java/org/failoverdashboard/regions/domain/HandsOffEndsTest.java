@@ -23,23 +23,23 @@ class HandsOffEndsTest {
   private static final Instant END = Instant.parse("2026-12-20T18:40:00Z");
 
   @Test
-  void whatWasMeantForATimeEndsWithIt() {
+  void endsExpiredPauseAndMaintenance() {
     List<Cluster> clusters = List.of(cluster(END));
 
     assertThat(HandsOffEnds.of(clusters, END.minusMillis(1))).isEmpty();
-    String why = "the time that ann gave it is over";
+    String why = "the duration set by ann has expired";
     assertThat(HandsOffEnds.of(clusters, END))
         .containsExactly(
             new Pause("orders", false, why), new Maintenance("orders", "eu", false, why));
   }
 
   @Test
-  void whatHasNoEndStays() {
+  void keepsSuspensionWithoutExpiry() {
     assertThat(HandsOffEnds.of(List.of(cluster(null)), END)).isEmpty();
   }
 
   @Test
-  void whoeverIsToldOfItIsToldTheEnd() {
+  void descriptionIncludesExpiry() {
     assertThat(HandsOff.told(said(END))).isEqualTo(" (ann, until 20 Dec 18:40 UTC: new kernel)");
     assertThat(HandsOff.told(said(null))).isEqualTo(" (ann: new kernel)");
   }

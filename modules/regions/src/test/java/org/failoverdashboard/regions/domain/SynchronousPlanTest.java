@@ -30,7 +30,7 @@ class SynchronousPlanTest {
   }
 
   @Test
-  void whoeverStreamsUnderAnotherNameIsRenamedAndAllGetTheSameNames() {
+  void renamesStandbysAndUsesOneListForAllNodes() {
     SynchronousPlan plan =
         SynchronousPlan.of(
             List.of(
@@ -42,16 +42,16 @@ class SynchronousPlanTest {
   }
 
   @Test
-  void whatSomebodyChoseAndAFenceAreLeftAsTheyAre() {
+  void refusesToReplaceManualListOrFence() {
     refused(
-        "b has synchronous_standby_names = 'x' already",
+        "b already has synchronous_standby_names = 'x'",
         primary("", "b", "c"),
         standby("b", "b", "x"),
         standby("c", "c", ""));
   }
 
   @Test
-  void anEarlierListOfThisProgramGivesWayToTheNodesOfToday() {
+  void updatesGeneratedListToCurrentNodes() {
     String before = "ANY 1 (\"a\", \"b\", \"gone\")";
 
     assertThat(
@@ -65,24 +65,24 @@ class SynchronousPlanTest {
   }
 
   @Test
-  void oneStandbyAloneIsNotWaitedFor() {
+  void rejectsSingleStandby() {
     refused(
-        "Of its standbys that may be promoted 1 stream from a",
+        "Only 1 of the 2 required promotable standbys are streaming from a",
         primary("", "b"),
         standby("b", "b", ""));
   }
 
   @Test
-  void whereTooFewAreLeftForAnEarlierListTheRefusalNamesTheWayBack() {
+  void explainsRevertWhenTooFewNodesRemain() {
     refused("--lose-nothing off", primary(ALL, "b"), standby("b", "b", ALL));
   }
 
   /** Of a commit that it alone holds, nobody that may take over has anything. */
   @Test
-  void whoeverIsNeverPromotedIsNotWaitedFor() {
+  void excludesNonPromotableStandby() {
     Server reports = standby("reports", "reports", "");
     refused(
-        "Of its standbys that may be promoted 1 stream from a",
+        "Only 1 of the 2 required promotable standbys are streaming from a",
         primary("", "b", "reports"),
         standby("b", "b", ""),
         reports);
@@ -99,8 +99,8 @@ class SynchronousPlanTest {
   }
 
   @Test
-  void twoPrimariesAreNotTouched() {
-    refused("Of its servers 2 take writes", primary("", "b", "c"), primary("", "b", "c"));
+  void rejectsTwoPrimaries() {
+    refused("exactly one primary, but has 2", primary("", "b", "c"), primary("", "b", "c"));
   }
 
   private static void refused(String reason, Server... servers) {

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the regions of large clouds lie, by their codes: nobody has to look up the coordinates of
- * {@code eu-central-1}. Each line of the table is a code, the name of the place, its latitude and
- * longitude, as the clouds' public lists of regions and any atlas have them.
+ * Provides the names and coordinates of well-known cloud regions, such as {@code eu-central-1}.
+ * Each table row holds a code, a place name, a latitude and a longitude, based on the providers'
+ * public region lists.
  */
 public final class CloudRegions {
   private static final List<RegionForm> ALL = read();
@@ -28,14 +28,14 @@ public final class CloudRegions {
   private static List<RegionForm> read() {
     try (InputStream table = CloudRegions.class.getResourceAsStream("places.csv")) {
       if (table == null) {
-        throw new IllegalStateException("The program lacks its table of places");
+        throw new IllegalStateException("The resource places.csv is missing");
       }
       return new String(table.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .map(line -> region(line.split(",", -1)))
           .toList();
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot read the table of places", e);
+      throw new UncheckedIOException("Cannot read places.csv", e);
     }
   }
 

@@ -8,13 +8,13 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as people declare it. Null means left out.
+ * A cluster as submitted by a user. Null means omitted.
  *
- * @param name required; unique; never changes
- * @param paused true while no automatic action may touch it; by default false
- * @param tags short words to filter by, in no order; none by default
- * @param patroni where the Patroni that fails it over takes orders, as {@link PatroniApi} reads it;
- *     left out it stays as it is, and empty there is none. Handed out without the password
+ * @param name required, unique and immutable
+ * @param paused whether automatic actions are paused; false by default
+ * @param tags unordered labels for filtering; none by default
+ * @param patroni the Patroni REST API address in {@link PatroniApi} format. Omitted keeps the
+ *     current value and empty removes it. Responses omit the password
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record ClusterForm(
@@ -25,7 +25,7 @@ public record ClusterForm(
     @Nullable String patroni,
     @Nullable List<NodeForm> nodes) {
 
-  /** One that says nothing of Patroni. */
+  /** Creates a form that leaves the Patroni address unchanged. */
   public ClusterForm(
       @Nullable String name,
       @Nullable PolicyForm policy,

@@ -5,15 +5,15 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.postgres.Admission;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a whole cluster from one of its nodes. */
+/** Discovers all nodes of a cluster, starting from one of them. */
 public interface Discovery {
   /**
-   * A cluster as it was found.
+   * The result of a discovery.
    *
-   * @param cluster ready to be created; holds the password that was sent, so it is never shown
-   * @param complete every server that was seen to belong to it was found
-   * @param notes what could not be found out, and what to do about it; unless it is to be created
-   *     at once, also why that would be refused: sentences for people
+   * @param cluster ready to be created; contains the submitted password, so it must not be
+   *     displayed
+   * @param complete whether all referenced servers were reached
+   * @param notes problems and their remedies; for a dry run, also why creation would fail
    */
   record Discovered(ClusterForm cluster, boolean complete, List<String> notes) {
     public Discovered {
@@ -22,18 +22,19 @@ public interface Discovery {
   }
 
   /**
-   * Asks the node, its primary and all standbys that stream, directly or by way of others.
+   * Queries the node, its primary and all streaming standbys, including cascading ones.
    *
-   * @throws InvalidInputException when the node that was named cannot be asked
+   * @throws InvalidInputException if the given node cannot be queried
    */
   Discovered discover(DiscoveryForm form);
 
   /**
-   * What the servers need before that, so that the program may sign in and act. Asks nobody.
+   * Returns the setup that lets Failover Dashboard connect to and manage the servers. Does not
+   * connect to them.
    *
-   * @param host one of the servers; null where none is known yet
-   * @param port on which they listen; null for the usual one
-   * @throws InvalidInputException when one of them is no name
+   * @param host one of the servers; null if unknown
+   * @param port null for the default port
+   * @throws InvalidInputException if an argument is invalid
    */
   Admission admission(@Nullable String host, @Nullable Integer port, String user, String database);
 }

@@ -6,10 +6,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an edit does to one thing.
+ * The effect of an inventory edit on one object.
  *
- * @param name a region's code, a cluster's or channel's name, or {@code cluster/node}
- * @param changes the fields that differ; a password is never among the values
+ * @param name a region code, a cluster or channel name, or {@code cluster/node}
+ * @param changes the changed fields; never contains a password
  */
 public record InventoryChange(What what, String name, Action action, List<FieldChange> changes) {
 
@@ -21,9 +21,9 @@ public record InventoryChange(What what, String name, Action action, List<FieldC
     REGION,
     CLUSTER,
     NODE,
-    /** Where alerts are sent. */
+    /** A notification channel. */
     CHANNEL,
-    /** Which alerts go there. */
+    /** The alert routes. */
     ROUTES;
 
     @JsonValue
@@ -45,8 +45,8 @@ public record InventoryChange(What what, String name, Action action, List<FieldC
   }
 
   /**
-   * @param from null when the field had no value
-   * @param to null when it has none any more
+   * @param from null if the field was unset
+   * @param to null if the field is now unset
    */
   public record FieldChange(String field, @Nullable Object from, @Nullable Object to) {}
 }

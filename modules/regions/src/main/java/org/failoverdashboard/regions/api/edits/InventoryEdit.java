@@ -10,11 +10,11 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a person wants changed in the inventory. A version is that of the thing when the person
- * last saw it; of a node or a policy, that of the cluster.
+ * A requested change to the inventory. A version is the one that the user last read; nodes and
+ * policies use their cluster's version.
  */
 public sealed interface InventoryEdit {
-  /** Whatever the version is: for who wants the thing so, and has not looked at it. */
+  /** Skips the optimistic locking check. */
   long ANY_VERSION = -1;
 
   record CreateRegion(RegionForm form) implements InventoryEdit {}
@@ -25,7 +25,7 @@ public sealed interface InventoryEdit {
 
   record CreateCluster(ClusterForm form) implements InventoryEdit {}
 
-  /** Nodes are replaced too when the form has any list of them, and stay when it has none. */
+  /** Replaces a cluster. Its nodes are replaced only if the form has a node list. */
   record ReplaceCluster(String name, long version, ClusterForm form) implements InventoryEdit {}
 
   record DeleteCluster(String name, long version) implements InventoryEdit {}
@@ -40,10 +40,10 @@ public sealed interface InventoryEdit {
   record ReplacePolicy(String cluster, long version, PolicyForm form) implements InventoryEdit {}
 
   /**
-   * Stops every automatic action on a cluster, or lets it go on.
+   * Pauses or resumes all automatic actions on a cluster.
    *
-   * @param reason required: why
-   * @param until when it goes on by itself; null where somebody has to say so
+   * @param reason required
+   * @param until when the pause expires; null for no expiry
    */
   record Pause(String cluster, boolean paused, @Nullable String reason, @Nullable Instant until)
       implements InventoryEdit {
@@ -53,10 +53,10 @@ public sealed interface InventoryEdit {
   }
 
   /**
-   * Says that an operator works on a node, or does no more: so long it is never acted on.
+   * Starts or ends node maintenance, during which no action is taken on the node.
    *
-   * @param reason required: why
-   * @param until when it ends by itself; null where somebody has to end it
+   * @param reason required
+   * @param until when the maintenance expires; null for no expiry
    */
   record Maintenance(
       String cluster, String node, boolean on, @Nullable String reason, @Nullable Instant until)
@@ -67,28 +67,26 @@ public sealed interface InventoryEdit {
   }
 
   /**
-   * Creates what is new and changes what differs.
+   * Creates or updates the objects in a document.
    *
-   * @param prune whether what the document does not name is deleted: regions if it lists regions,
-   *     clusters if it lists clusters, and nodes of the clusters whose nodes it lists
-   * @param beside what else the document declares; null for nothing
+   * @param prune whether to delete the regions, clusters and nodes that are missing from a list
+   *     that the document contains
+   * @param beside additional document sections, or null
    */
   record Import(InventoryForm form, boolean prune, @Nullable DeclaredBeside beside)
       implements InventoryEdit {
-    /** Of an inventory alone. */
+    /** Creates an import without additional sections. */
     public Import(InventoryForm form, boolean prune) {
       this(form, prune, null);
     }
   }
 
-  /**
-   * What a document declares beside the inventory. It is written together with that, or not at all.
-   */
+  /** An additional section of an imported document, written atomically with the inventory. */
   interface DeclaredBeside {
     /**
-     * What it would change; asked before anything is written.
+     * Validates the section and returns its changes without writing them.
      *
-     * @throws InvalidInputException with all that is wrong
+     * @throws InvalidInputException with all violations
      */
     List<InventoryChange> changes();
 

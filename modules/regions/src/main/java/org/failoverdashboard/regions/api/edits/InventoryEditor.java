@@ -10,18 +10,17 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 
 /**
- * Reads and changes the inventory in the control database. Every method fails with {@link
- * ControlDatabaseException} when the control database cannot be asked.
+ * Reads and changes the inventory in the control database. Every method throws {@link
+ * ControlDatabaseException} if the control database is unavailable.
  */
 public interface InventoryEditor {
   /**
-   * @param dryRun only tells what would change
-   * @param checkServers whether each server that is new, or reached in a new way, is signed in to
-   *     before anything is written
+   * @param dryRun only reports what would change
+   * @param checkServers whether to test new or changed connections before writing
    */
   record Options(boolean dryRun, boolean checkServers) {}
 
-  /** The whole inventory; holds no password. */
+  /** Exports the whole inventory without passwords. */
   InventoryForm export();
 
   List<Stored<RegionForm>> regions();
@@ -29,20 +28,19 @@ public interface InventoryEditor {
   List<Stored<ClusterForm>> clusters();
 
   /**
-   * Does all of the edit and records its events, or nothing.
+   * Applies an edit and records its events atomically.
    *
-   * @return what changed, or would; of an import also what it names and leaves as it is
-   * @throws InvalidInputException with everything that is wrong with the form
-   * @throws NotInInventoryException when what is to be changed is not there
-   * @throws InventoryConflictException when something is there that does not allow it
-   * @throws StaleVersionException when somebody else changed it meanwhile
+   * @return the changes; for an import, also the listed objects that are unchanged
+   * @throws InvalidInputException with all violations
+   * @throws NotInInventoryException if the object does not exist
+   * @throws InventoryConflictException if the edit conflicts with the inventory
+   * @throws StaleVersionException if the object was modified concurrently
    */
   List<InventoryChange> edit(InventoryEdit edit, Options options, Actor actor);
 
   /**
-   * A cluster is about to be paused or resumed. What a listener throws is told to whoever ordered
-   * it, and nothing is changed then. Where a pause was given an end, it is over already when that
-   * is told.
+   * Fired before a cluster is paused or resumed. A listener's exception cancels the change and is
+   * reported to the user. For an expired pause, it is fired after the change.
    */
   record PauseOrdered(Cluster cluster, boolean paused) {}
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The whole inventory, or a part of it, as one document. Null means left out. */
+/** An inventory document for import or export, which may be partial. Null means omitted. */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record InventoryForm(
     @Nullable List<RegionForm> regions, @Nullable List<ClusterForm> clusters) {
 
-  /** A copy with only the clusters and regions whose names are wanted. */
+  /** Returns a copy with only the matching clusters and regions. */
   public InventoryForm only(Predicate<String> clusterWanted, Predicate<String> regionWanted) {
     return new InventoryForm(
         regions == null

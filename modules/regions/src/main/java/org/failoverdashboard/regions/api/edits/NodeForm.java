@@ -5,25 +5,23 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as people declare it. Null means left out. Whoever hands a form out leaves {@code
- * password} out.
+ * A node as submitted by a user. Null means omitted. Responses must omit {@code password}.
  *
- * @param name required; unique in its cluster; never changes
- * @param region code of its region, required
- * @param role {@code primary} or {@code standby}; the program's own knowledge goes first once the
- *     cluster has a primary
- * @param host required: where observers and clients reach it
- * @param port by default 5432
- * @param replicationHost where the other nodes reach it; by default {@code host}
- * @param replicationPort by default {@code port}
- * @param promotion {@code allowed}, the default, or {@code never}
- * @param priority among equally good standbys the higher one is promoted; by default 0
- * @param maintenance by default false
- * @param database by default {@code postgres}
- * @param user required: the PostgreSQL user of the observers
- * @param password is stored encrypted; write-only
- * @param passwordReference instead of a password: {@code env:NAME} or {@code file:PATH}
- * @param passwordStored handed out as true where a password is stored; taken in, it means "keep it"
+ * @param name required, immutable and unique within the cluster
+ * @param region the region code; required
+ * @param role {@code primary} or {@code standby}; ignored once the cluster has a primary
+ * @param host the host for monitoring and clients; required
+ * @param port 5432 by default
+ * @param replicationHost the host for other nodes; {@code host} by default
+ * @param replicationPort {@code port} by default
+ * @param promotion {@code allowed} (the default) or {@code never}
+ * @param priority the higher value wins among equally suitable standbys; 0 by default
+ * @param maintenance false by default
+ * @param database {@code postgres} by default
+ * @param user the PostgreSQL role for monitoring; required
+ * @param password stored encrypted; write-only
+ * @param passwordReference {@code env:NAME} or {@code file:PATH}, instead of a password
+ * @param passwordStored in a response, whether a password is stored; in a request, keeps it
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record NodeForm(

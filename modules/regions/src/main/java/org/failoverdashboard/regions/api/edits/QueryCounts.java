@@ -1,13 +1,13 @@
 package org.failoverdashboard.regions.api.edits;
 
-/** How often an answer was at hand instead of being read from the control database. */
+/** Statistics of the inventory query cache. */
 public interface QueryCounts {
-  /** Answers from memory, since the start. */
+  /** Returns the number of cache hits since startup. */
   long hits();
 
-  /** Answers that had to be read, since the start. */
+  /** Returns the number of cache misses since startup. */
   long misses();
 
-  /** How many answers are at hand now. */
+  /** Returns the current number of entries. */
   long entries();
 }

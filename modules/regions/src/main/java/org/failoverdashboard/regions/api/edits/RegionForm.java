@@ -6,13 +6,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A region as people declare it. Null means left out.
+ * A region as submitted by a user. Null means omitted.
  *
- * @param code required; never changes
- * @param latitude degrees north, required
- * @param longitude degrees east, required
- * @param failureDomain regions that may fail together share it; by default the region's code
- * @param tags short words to filter by, in no order; none by default
+ * @param code required and immutable
+ * @param latitude degrees north; required
+ * @param longitude degrees east; required
+ * @param failureDomain shared by regions that can fail together; the region code by default
+ * @param tags unordered labels for filtering; none by default
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record RegionForm(

@@ -1,8 +1,8 @@
 package org.failoverdashboard.regions.api.edits;
 
 /**
- * A form as it stands in the control database.
+ * A stored form with its version.
  *
- * @param version for optimistic locking; of a node, its cluster's
+ * @param version for optimistic locking; a node uses its cluster's version
  */
 public record Stored<T>(T form, long version) {}

@@ -3,15 +3,15 @@ package org.failoverdashboard.regions.api.errors;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a user sent cannot be taken: each field with its reason. Nothing was changed. */
+/** Thrown when user input is invalid, with a reason for each field. Nothing was changed. */
 public class InvalidInputException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /**
-   * One thing that is wrong.
+   * One validation error.
    *
-   * @param field where, as a path in the document sent: {@code nodes[1].address.port}
-   * @param reason what is wrong and what would be right, a sentence
+   * @param field the path in the submitted document, such as {@code nodes[1].address.port}
+   * @param reason what is wrong and what is expected
    */
   public record Violation(String field, String reason) {}
 
@@ -29,7 +29,7 @@ public class InvalidInputException extends RuntimeException {
     this(List.of(new Violation(field, reason)));
   }
 
-  /** Refuses the input unless nothing is wrong with it. */
+  /** Throws if there is at least one violation. */
   public static void throwIfAny(List<Violation> violations) {
     if (!violations.isEmpty()) {
       throw new InvalidInputException(violations);

@@ -2,15 +2,15 @@ package org.failoverdashboard.regions.api.errors;
 
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 
-/** What is in the inventory does not allow the edit. Nothing was changed. */
+/** Thrown when an edit conflicts with the current inventory. Nothing was changed. */
 public class InventoryConflictException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final transient Violation violation;
 
   /**
-   * @param field of what was sent: {@code name}
-   * @param reason what stands against it and what to do, a sentence
+   * @param field the submitted field, such as {@code name}
+   * @param reason the conflict and how to resolve it
    */
   public InventoryConflictException(String field, String reason) {
     super(reason);

@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.api.errors;
 
-/** There is no region, cluster or node of that name. */
+/** Thrown when a requested region, cluster, node or other object does not exist. */
 public class NotInInventoryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

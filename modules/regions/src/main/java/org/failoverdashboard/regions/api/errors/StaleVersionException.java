@@ -1,16 +1,16 @@
 package org.failoverdashboard.regions.api.errors;
 
-/** Somebody else changed it since the caller last saw it. Nothing was changed. */
+/** Thrown when an object was modified after the caller read it. Nothing was changed. */
 public class StaleVersionException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public StaleVersionException(String what, long seen, long stored) {
     super(
         what
-            + " was changed by somebody else: you saw version "
+            + " was modified concurrently: you read version "
             + seen
-            + ", now it is version "
+            + ", but it is now version "
             + stored
-            + "; read it again and repeat your change");
+            + ". Reload it and repeat your change");
   }
 }

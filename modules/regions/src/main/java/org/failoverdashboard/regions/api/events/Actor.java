@@ -1,7 +1,7 @@
 package org.failoverdashboard.regions.api.events;
 
 /**
- * Who caused something: a person, an API key, an observer, or a rule of the decision table.
+ * The originator of an event: a user, an API key, an instance or a decision rule.
  *
  * @param kind {@code person}, {@code key}, {@code observer} or {@code rule}
  */

@@ -10,21 +10,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened and is remembered. Fired once as a CDI event by whoever did it, or handed
- * to the {@link EventStore} together with a change of the control database; history appends it to
- * the event store, the dashboard pushes it to browsers.
+ * An event that is recorded in the history and pushed to browsers. It is either fired once as a CDI
+ * event or passed to the {@link EventStore} within a transaction.
  *
- * @param id UUIDv7
- * @param stream what it happened to: {@code cluster:orders}, {@code region:eu-west-1}, {@code
- *     system}, {@code access}
- * @param type past tense, dotted, stable: {@code failover.promoted}
- * @param at when, by the observer's wall clock, in microseconds: the store keeps no finer, and what
- *     is read from it must be what was seen live
- * @param incident the incident it belongs to; null outside incidents
- * @param reason a sentence for people
- * @param payload what else is known, made of strings, numbers, booleans, lists and maps; never a
- *     secret
- * @param request the request it happened in, where it belongs to no order or incident; else null
+ * @param id a UUIDv7
+ * @param stream the subject: {@code cluster:orders}, {@code region:eu-west-1}, {@code system} or
+ *     {@code access}
+ * @param type a stable, dotted name in the past tense, such as {@code failover.promoted}
+ * @param at the instance's wall clock time, truncated to microseconds so that stored and live
+ *     events are equal
+ * @param incident the related incident, or null
+ * @param reason a readable description
+ * @param payload details as strings, numbers, booleans, lists and maps; never a secret
+ * @param request the request id if the event belongs to no operation or incident; otherwise null
  */
 public record DomainEvent(
     UUID id,
@@ -45,7 +43,7 @@ public record DomainEvent(
     payload = Map.copyOf(payload);
   }
 
-  /** Of no request. */
+  /** Creates an event without a request id. */
   public DomainEvent(
       UUID id,
       String stream,
@@ -58,16 +56,14 @@ public record DomainEvent(
     this(id, stream, type, at, actor, incident, reason, payload, null);
   }
 
-  /** This event as a part of a request, unless it belongs to an order or an incident. */
+  /** Returns this event with a request id, unless it is already correlated. */
   public DomainEvent in(@Nullable UUID thatRequest) {
     return correlation() == null
         ? new DomainEvent(id, stream, type, at, actor, incident, reason, payload, thatRequest)
         : this;
   }
 
-  /**
-   * What it belongs to with others: an order, an incident or a request. Null when it stands alone.
-   */
+  /** Returns the id of the related operation, incident or request, or null. */
   public @Nullable UUID correlation() {
     UUID order = order();
     if (order != null) {
@@ -77,8 +73,8 @@ public record DomainEvent(
   }
 
   /**
-   * The event that led to this one; null when none is known. Orders and incidents have the id of
-   * the event that they begin with.
+   * Returns the id of the causing event, or null. An operation or incident has the id of its first
+   * event.
    */
   public @Nullable UUID cause() {
     UUID cause = order() == null ? incident : order();
@@ -97,19 +93,19 @@ public record DomainEvent(
   }
 
   /**
-   * Where it is kept what was seen of a cluster, to go back in time. Nobody is told of it as news:
-   * whoever watches live has seen it already.
+   * Returns the stream of a cluster's observed states, for point-in-time views. Its events are not
+   * pushed, because live clients already have that state.
    */
   public static String viewStream(String clusterName) {
     return VIEW + clusterName;
   }
 
-  /** The name of the cluster that it happened to; empty when it happened to none. */
+  /** Returns the name of the event's cluster, if any. */
   public Optional<String> cluster() {
     return clusterOf(stream);
   }
 
-  /** The name of the cluster whose stream that is; empty when it is none's. */
+  /** Returns the name of a stream's cluster, if any. */
   public static Optional<String> clusterOf(String stream) {
     return Stream.of(CLUSTER, VIEW)
         .filter(stream::startsWith)
@@ -117,7 +113,7 @@ public record DomainEvent(
         .map(kind -> stream.substring(kind.length()));
   }
 
-  /** Whether a stream is kept for going back in time only. */
+  /** Whether a stream exists only for point-in-time views. */
   public static boolean isViewStream(String stream) {
     return stream.startsWith(VIEW);
   }

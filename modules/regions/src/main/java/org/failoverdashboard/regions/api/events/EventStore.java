@@ -5,15 +5,16 @@ import java.sql.SQLException;
 import java.util.List;
 
 /**
- * Keeps what happened as a part of the transaction that made it happen: a change and its events are
- * there both, or neither. Whoever listens to history is told once that is committed.
+ * Appends events within the caller's transaction, so that a change and its events are atomic.
+ * History listeners are notified after the commit.
  */
 public interface EventStore {
   /**
-   * Call it last: until the transaction ends nobody else, at any observer, records anything.
+   * Appends events. Call this last, because it blocks all other event writers until the transaction
+   * ends.
    *
-   * @param connection of the transaction; neither committed nor closed here
-   * @param events in the order in which they happened
+   * @param connection neither committed nor closed here
+   * @param events in chronological order
    */
   void append(Connection connection, List<DomainEvent> events) throws SQLException;
 }

@@ -10,15 +10,15 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replication group: its nodes, its policy, and who is its primary in which term.
+ * A PostgreSQL replication group with its nodes, policy, primary and term.
  *
- * @param name unique; used in addresses
- * @param term how many failovers and switchovers it has had; only grows
- * @param primary the published primary of that term; null until one is known
- * @param paused true while an operator has stopped every automatic action on this cluster
- * @param pausedBy who paused it and why; null while it is not paused, and where nobody said
- * @param tags short words to filter by, each once, sorted
- * @param version for optimistic locking of the inventory; a new term does not change it
+ * @param name unique; used in URLs
+ * @param term increases with every failover and switchover
+ * @param primary the published primary of the term; null until one is known
+ * @param paused whether all automatic actions are paused
+ * @param pausedBy who paused it and why; null if not paused or not recorded
+ * @param tags distinct, sorted labels for filtering
+ * @param version for optimistic locking; a new term does not change it
  */
 public record Cluster(
     ClusterId id,
@@ -35,7 +35,7 @@ public record Cluster(
   /** A tag {@code tier-1}, {@code tier-2}, ...: the lower the number, the more important. */
   private static final Pattern TIER = Pattern.compile("tier-(\\d{1,4})");
 
-  /** Where not all can have their turn at once, the first ones are these. */
+  /** Sorts the most important clusters first. */
   public static final Comparator<Cluster> BY_IMPORTANCE =
       Comparator.comparingInt(Cluster::tier).thenComparing(Cluster::name);
 
@@ -44,7 +44,7 @@ public record Cluster(
     tags = List.copyOf(tags);
   }
 
-  /** Of a cluster without tags, of which nobody said a word on pausing. */
+  /** Creates a cluster without tags or pause details. */
   public Cluster(
       ClusterId id,
       String name,
@@ -57,7 +57,7 @@ public record Cluster(
     this(id, name, policy, nodes, term, primary, paused, null, List.of(), version);
   }
 
-  /** This cluster in another term. */
+  /** Returns a copy with another term and primary. */
   public Cluster in(long other, @Nullable NodeId leader) {
     return new Cluster(id, name, policy, nodes, other, leader, paused, pausedBy, tags, version);
   }
@@ -70,7 +70,7 @@ public record Cluster(
     return new Cluster(id, name, policy, others, term, primary, paused, pausedBy, tags, version);
   }
 
-  /** This cluster with these nodes in maintenance, too. */
+  /** Returns a copy with these additional nodes in maintenance. */
   public Cluster maintaining(Set<NodeId> more) {
     return with(
         nodes.stream()
@@ -78,7 +78,7 @@ public record Cluster(
             .toList());
   }
 
-  /** This cluster while exactly these regions are closed: nothing there may be promoted. */
+  /** Returns a copy in which exactly these regions are closed to promotion. */
   public Cluster closing(Set<String> regions) {
     if (nodes.stream().noneMatch(node -> changes(node, regions))) {
       return this;
@@ -113,7 +113,7 @@ public record Cluster(
     return place < 0 ? Integer.MAX_VALUE : place;
   }
 
-  /** By its tags; whoever has none of them comes last. */
+  /** Returns the tier from the tags. Clusters without one sort last. */
   private int tier() {
     return tags.stream()
         .map(TIER::matcher)

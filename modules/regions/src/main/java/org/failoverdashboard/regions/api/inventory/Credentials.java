@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.api.inventory;
 
-/** How to sign in to a node's PostgreSQL. Never part of a response, a log or an event. */
+/** The credentials for a PostgreSQL connection. They never appear in responses, logs or events. */
 public record Credentials(String user, String password, String database) {
   @Override
   public String toString() {

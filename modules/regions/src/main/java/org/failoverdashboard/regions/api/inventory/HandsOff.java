@@ -8,28 +8,30 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's word that a cluster is paused, or that a node is in maintenance.
+ * The details of a cluster pause or node maintenance.
  *
- * @param by who said so
- * @param since by the wall clock of the observer that was told
- * @param reason why, in that operator's words
- * @param until when it ends by itself; null where somebody has to end it
+ * @param by who requested it
+ * @param since the start, by the wall clock of the instance that handled the request
+ * @param reason the reason that the user gave
+ * @param until the expiry; null if it must be ended manually
  */
 public record HandsOff(Actor by, Instant since, String reason, @Nullable Instant until) {
   private static final DateTimeFormatter MOMENT =
       DateTimeFormatter.ofPattern("d MMM HH:mm 'UTC'", Locale.ENGLISH).withZone(ZoneOffset.UTC);
 
-  /** Until somebody ends it. */
+  /** Creates a suspension without an expiry. */
   public HandsOff(Actor by, Instant since, String reason) {
     this(by, since, reason, null);
   }
 
-  /** Whether it has ended by itself. */
+  /** Whether it has expired. */
   public boolean isOver(Instant now) {
     return until != null && !now.isBefore(until);
   }
 
-  /** To end a sentence with: {@code " (admin: new kernel)"}; empty where nobody said a word. */
+  /**
+   * Returns a message suffix such as {@code " (admin: new kernel)"}, or an empty string for null.
+   */
   public static String told(@Nullable HandsOff said) {
     if (said == null) {
       return "";

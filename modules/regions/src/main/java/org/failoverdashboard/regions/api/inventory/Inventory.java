@@ -6,8 +6,8 @@ import org.failoverdashboard.regions.api.network.ServerTls;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 
 /**
- * What is to be watched, as this instance last read it from the control database. Answers from
- * memory, so that it keeps answering while the control database is gone.
+ * Provides the monitored regions and clusters. It is served from memory, so it remains available
+ * during a control database outage.
  */
 public interface Inventory {
   List<Region> regions();
@@ -19,22 +19,22 @@ public interface Inventory {
   Optional<Cluster> cluster(String name);
 
   /**
-   * How to sign in to that node.
+   * Returns a node's credentials.
    *
-   * @throws MissingSecretException when the reference to the password leads nowhere
+   * @throws MissingSecretException if the password cannot be resolved
    */
   Credentials credentials(NodeId node);
 
   /**
-   * Where the Patroni of that cluster takes orders; empty where nobody said so.
+   * Returns the cluster's Patroni REST API, if configured.
    *
-   * @throws MissingSecretException when its password cannot be opened
+   * @throws MissingSecretException if its password cannot be decrypted
    */
   default Optional<PatroniApi> patroni(ClusterId cluster) {
     return Optional.empty();
   }
 
-  /** Whether a Patroni is declared for that cluster, whatever is the matter with its password. */
+  /** Whether Patroni is configured for the cluster, even if its password is unusable. */
   default boolean hasPatroni(ClusterId cluster) {
     try {
       return patroni(cluster).isPresent();
@@ -43,7 +43,7 @@ public interface Inventory {
     }
   }
 
-  /** How connections to all nodes are encrypted, and whom they trust. */
+  /** Returns the TLS settings for all node connections. */
   default ServerTls tls() {
     return ServerTls.WHERE_OFFERED;
   }
@@ -52,12 +52,11 @@ public interface Inventory {
   void refresh();
 
   /**
-   * Takes over into memory, without waiting for the next {@link #refresh}, which node is the
-   * primary in which term. The caller has committed it to the control database. An older term than
-   * the known one is ignored.
+   * Updates the term and primary in memory before the next {@link #refresh}. The caller must have
+   * committed them to the control database. An older term is ignored.
    */
   void published(ClusterId cluster, long term, NodeId primary);
 
-  /** Fired as a CDI event after {@link Inventory} holds something new. */
+  /** Fired as a CDI event after the {@link Inventory} changes. */
   record InventoryChanged() {}
 }

@@ -6,15 +6,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * One PostgreSQL server of a cluster.
  *
- * @param name unique in its cluster; also the {@code application_name} under which it streams, so
- *     that it can be told apart in {@code pg_stat_replication} and {@code
- *     synchronous_standby_names}
- * @param region the code of the region it stands in
- * @param address where observers and clients reach it
- * @param replicationAddress where the other nodes of its cluster reach it to stream from it
- * @param priority among equally good standbys the higher one is promoted
- * @param maintenance true while an operator works on it: it is watched, never acted on
- * @param maintainedBy who works on it and why; null outside maintenance, and where nobody said
+ * @param name unique within the cluster; also its {@code application_name} in {@code
+ *     pg_stat_replication} and {@code synchronous_standby_names}
+ * @param region the region code
+ * @param address the address for monitoring and clients
+ * @param replicationAddress the address that other nodes stream from
+ * @param priority the higher value wins among equally suitable standbys
+ * @param maintenance whether the node is only monitored and never acted on
+ * @param maintainedBy who started the maintenance and why; null if none or not recorded
  */
 public record Node(
     NodeId id,
@@ -27,7 +26,7 @@ public record Node(
     boolean maintenance,
     @Nullable HandsOff maintainedBy) {
 
-  /** Of a node that nobody said a word on maintaining. */
+  /** Creates a node without maintenance details. */
   public Node(
       NodeId id,
       String name,
@@ -45,7 +44,7 @@ public record Node(
         id, name, region, address, replicationAddress, other, priority, maintenance, maintainedBy);
   }
 
-  /** This node in maintenance, with whoever works on it already, or out of it. */
+  /** Returns a copy in or out of maintenance. Existing details are kept while in maintenance. */
   public Node maintained(boolean is) {
     HandsOff by = is ? maintainedBy : null;
     return new Node(id, name, region, address, replicationAddress, promotion, priority, is, by);

@@ -8,27 +8,27 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the Patroni of a cluster takes orders: the same port on each of its own nodes, and nowhere
- * else, so that nobody has the program ask at other doors by it.
+ * The connection settings for a cluster's Patroni REST API. Requests go only to one port on the
+ * cluster's own nodes, which prevents request forgery.
  *
- * @param tls whether it is asked over TLS
- * @param user null where it wants nobody to sign in
- * @param password null where there is none; where it is declared, also while the stored one stays
- * @param trusted the hosts that the cluster had when its password was given: it is sent to no
- *     other, or whoever may declare a node could have it; empty where it is declared
+ * @param tls whether to use HTTPS
+ * @param user null if no authentication is required
+ * @param password null if there is none or, in a request, to keep the stored one
+ * @param trusted the cluster's hosts when the password was set; empty in a request. The password is
+ *     sent only to these, so that adding a node cannot reveal it
  */
 public record PatroniApi(
     boolean tls, int port, @Nullable String user, @Nullable String password, List<String> trusted) {
-  /** Stands for the host of each node. */
+  /** The placeholder for each node's host. */
   private static final String HOST = "{host}";
 
   public static final String FORM =
-      "must be like https://{host}:8008, where {host} stands for the host of each node; with a"
-          + " user https://user:password@{host}:8008";
+      "must have the form https://{host}:8008 or https://user:password@{host}:8008,"
+          + " where {host} is a literal placeholder for each node's host";
 
   private static final int LARGEST_PORT = 65_535;
 
-  /** What stands before the host needs no escapes: it ends where that word begins. */
+  /** The credentials need no escaping, because the placeholder marks their end. */
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(https?)://(?:([^:@/\\p{Cntrl}]{1,100})(?::(\\P{Cntrl}{1,1000}))?@)?\\{host}:(\\d{2,5})/?");
@@ -41,7 +41,7 @@ public record PatroniApi(
     this(tls, port, user, password, List.of());
   }
 
-  /** Empty when it has not that form. */
+  /** Parses an address, or returns empty if it is malformed. */
   public static Optional<PatroniApi> parse(String text) {
     Matcher address = ADDRESS.matcher(text.strip());
     if (!address.matches() || Integer.parseInt(address.group(4)) > LARGEST_PORT) {
@@ -60,29 +60,29 @@ public record PatroniApi(
     return new PatroniApi(tls, port, user, other);
   }
 
-  /** What is to be kept secret of it, for a cluster with these hosts. */
+  /** Combines the trusted hosts and the password into the value to encrypt. */
   public static String secret(List<String> hosts, String password) {
     return String.join(" ", hosts) + "\n" + password;
   }
 
-  /** A copy with the hosts and the password out of what {@link #secret} made. */
+  /** Returns a copy with the hosts and password from a {@link #secret} value. */
   public PatroniApi opened(String secret) {
     int end = secret.indexOf('\n');
     List<String> hosts = List.of(secret.substring(0, end).split(" "));
     return new PatroniApi(tls, port, user, secret.substring(end + 1), hosts);
   }
 
-  /** Whether it may be ordered there. */
+  /** Whether authenticated requests may be sent to this node. */
   public boolean trusts(Node node) {
     return user == null || trusted.contains(node.address().host());
   }
 
-  /** As people see it, without the password. */
+  /** Returns the address without the password. */
   public String shown() {
     return at((user == null ? "" : user + "@") + HOST);
   }
 
-  /** On that node. */
+  /** Returns the URL of a path on a node. */
   public URI of(Node node, String path) {
     return of(node.address().host(), path);
   }
@@ -92,8 +92,8 @@ public record PatroniApi(
   }
 
   /**
-   * Whether it can be asked on that host. The name of one that has an underscore, or ends in a
-   * number, is none to {@link URI}, and no request can be made to it.
+   * Whether the host is valid in a URL. {@link URI} rejects names that contain an underscore or end
+   * in a numeric label.
    */
   public boolean reaches(String host) {
     return of(host, "").getHost() != null;

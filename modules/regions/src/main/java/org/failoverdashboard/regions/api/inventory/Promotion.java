@@ -6,6 +6,6 @@ public enum Promotion {
   ALLOWED,
   /** Is never promoted, neither automatically nor by a switchover. */
   NEVER,
-  /** Stands in a region that is closed: for decisions only, no node is declared so. */
+  /** The node's region is closed. Used only in decisions and never stored. */
   CLOSED
 }

@@ -3,14 +3,14 @@ package org.failoverdashboard.regions.api.inventory;
 import java.util.List;
 
 /**
- * A place where servers stand.
+ * A geographic location that hosts nodes.
  *
- * @param code the name used everywhere, such as {@code eu-west-1}
+ * @param code the identifier, such as {@code eu-west-1}
  * @param latitude degrees north, -90 to 90
  * @param longitude degrees east, -180 to 180
- * @param failureDomain regions with the same failure domain may fail together
- * @param tags short words to filter by, each once, sorted
- * @param version for optimistic locking; grows with every change
+ * @param failureDomain shared by regions that can fail together
+ * @param tags distinct, sorted labels for filtering
+ * @param version for optimistic locking
  */
 public record Region(
     String code,

@@ -16,15 +16,15 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/** Who may sign certificates of others: those that Java knows, or those of a file. */
+/** Builds TLS trust configurations from the JVM's default CAs or a PEM file. */
 public final class Authorities {
   private static final Logger LOG = System.getLogger(Authorities.class.getName());
 
   private Authorities() {}
 
   /**
-   * @param file certificates (PEM); empty for those that Java knows
-   * @throws IOException when it cannot be read, or holds no certificate
+   * @param file PEM certificates; empty for the JVM's default CAs
+   * @throws IOException if the file is unreadable or contains no certificate
    */
   public static TrustManagerFactory of(Optional<Path> file) throws IOException {
     try {
@@ -33,17 +33,17 @@ public final class Authorities {
       managers.init(file.isEmpty() ? null : store(file.get()));
       return managers;
     } catch (GeneralSecurityException unusable) {
-      throw new IOException("it holds no usable certificate", unusable);
+      throw new IOException("the file contains no usable certificate", unusable);
     }
   }
 
   /**
-   * For connections to the world outside and within the company. Liberty's default context trusts
-   * Liberty's own certificate alone.
+   * Creates a TLS context for outgoing connections. Liberty's default context trusts only its own
+   * certificate.
    *
-   * @param besides certificates (PEM) that are trusted as well as those that Java knows. Where they
-   *     cannot be read the log says so, and only what they signed is not trusted
-   * @param setting names that file in the log
+   * @param besides PEM certificates to trust in addition to the JVM's default CAs; an unreadable
+   *     file is logged and ignored
+   * @param setting identifies the file in the log
    */
   public static SSLContext known(Optional<Path> besides, String setting) {
     try {
@@ -51,7 +51,7 @@ public final class Authorities {
       context.init(null, managers(besides, setting), null);
       return context;
     } catch (IOException | GeneralSecurityException impossible) {
-      throw new IllegalStateException("this Java knows no authorities", impossible);
+      throw new IllegalStateException("Cannot load the JVM's default CA certificates", impossible);
     }
   }
 
@@ -74,7 +74,10 @@ public final class Authorities {
       managers.init(all);
       return managers.getTrustManagers();
     } catch (IOException | GeneralSecurityException unusable) {
-      LOG.log(Level.ERROR, setting + " is left out: " + besides.get(), unusable);
+      LOG.log(
+          Level.ERROR,
+          setting + " is ignored because the file cannot be loaded: " + besides.get(),
+          unusable);
       return known;
     }
   }
@@ -88,7 +91,7 @@ public final class Authorities {
       }
     }
     if (store.size() == 0) {
-      throw new IOException("it holds no certificate");
+      throw new IOException("the file contains no certificate");
     }
     return store;
   }

@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Addresses that the program never connects to, whoever names them: those that clouds answer with
- * their machines' secrets (link-local and a few more), multicast and the unspecified one.
+ * Identifies addresses that Failover Dashboard never connects to: cloud metadata services, and
+ * link-local, multicast and wildcard addresses.
  */
 public final class ForbiddenAddresses {
-  /** Amazon's, Alibaba's and Azure's; most others' are link-local. */
+  /** The metadata addresses of AWS, Alibaba Cloud and Azure that are not link-local. */
   private static final Set<InetAddress> METADATA =
       Set.of(
           InetAddress.ofLiteral("fd00:ec2::254"),
@@ -20,7 +20,7 @@ public final class ForbiddenAddresses {
 
   private ForbiddenAddresses() {}
 
-  /** Why that host is refused, a sentence; empty when it is not, or nobody knows its address. */
+  /** Returns why a host is forbidden, or empty if it is allowed or does not resolve. */
   public static Optional<String> refusal(String host) {
     try {
       return refusal(host, InetAddress.getAllByName(host));
@@ -29,11 +29,11 @@ public final class ForbiddenAddresses {
     }
   }
 
-  /** Why a host with these addresses is refused, a sentence; empty when it is not. */
+  /** Returns why a host with these addresses is forbidden, or empty if it is allowed. */
   public static Optional<String> refusal(String host, InetAddress... addresses) {
     return Stream.of(addresses).anyMatch(ForbiddenAddresses::holds)
         ? Optional.of(
-            host + ": addresses of this kind are never connected to; they belong to no server")
+            host + ": link-local, multicast, wildcard and cloud metadata addresses are not allowed")
         : Optional.empty();
   }
 

@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.api.network;
 
-/** Where a server listens: a host name or address, and a TCP port. */
+/** A host name or IP address with a TCP port. */
 public record HostPort(String host, int port) {
   public HostPort {
     if (host.isBlank()) {

@@ -2,23 +2,23 @@ package org.failoverdashboard.regions.api.network;
 
 import java.net.InetAddress;
 
-/** Addresses that begin with the same bits. Names are never looked up. */
+/** An IP address range in CIDR form. It performs no DNS lookups. */
 public record Network(InetAddress begin, int bits) {
   /**
-   * @param text as {@code 10.0.0.0/8}
-   * @throws IllegalArgumentException when it is no network
+   * @param text for example {@code 10.0.0.0/8}
+   * @throws IllegalArgumentException if the range is invalid
    */
   public static Network parse(String text) {
     int slash = text.indexOf('/');
     InetAddress begin = InetAddress.ofLiteral(text.substring(0, slash));
     int bits = Integer.parseInt(text.substring(slash + 1));
     if (bits < 0 || bits > begin.getAddress().length * 8) {
-      throw new IllegalArgumentException(text + " is no network");
+      throw new IllegalArgumentException(text + " is not a valid CIDR range");
     }
     return new Network(begin, bits);
   }
 
-  /** As {@code 10.0.0.0} and {@code 255.0.0.0}. */
+  /** Creates a range from an address and a netmask such as {@code 255.0.0.0}. */
   public static Network masked(String begin, String mask) {
     int bits = 0;
     for (byte part : InetAddress.ofLiteral(mask).getAddress()) {
@@ -27,7 +27,7 @@ public record Network(InetAddress begin, int bits) {
     return new Network(InetAddress.ofLiteral(begin), bits);
   }
 
-  /** Whether that address is of this host itself. */
+  /** Whether an IP literal is a loopback address. */
   public static boolean isLoopback(String address) {
     return InetAddress.ofLiteral(address).isLoopbackAddress();
   }

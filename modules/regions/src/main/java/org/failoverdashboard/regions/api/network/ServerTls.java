@@ -8,31 +8,31 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How connections to PostgreSQL are encrypted and whom they trust: the modes and their meaning are
- * those of libpq (PostgreSQL manual, 34.19, "SSL Support").
+ * The TLS settings for PostgreSQL connections, with the modes of libpq (PostgreSQL manual, 34.19,
+ * "SSL Support").
  *
- * @param authorities file with the certificates (PEM) of who signs for servers; it is read for
- *     every connection, so that another one counts from then on. Empty for those that Java knows
+ * @param authorities a PEM file of CA certificates, which is read for every connection; empty for
+ *     the JVM's default CAs
  */
 public record ServerTls(Mode mode, Optional<Path> authorities) {
-  /** As libpq does it when nobody says anything. */
+  /** The libpq default. */
   public static final ServerTls WHERE_OFFERED = new ServerTls(Mode.PREFER, Optional.empty());
 
   private static final String KNOWN_TO_JAVA = "org.postgresql.ssl.DefaultJavaSSLFactory";
 
-  /** What is asked of a connection. */
+  /** The libpq {@code sslmode}. */
   public enum Mode {
     /** Nothing is encrypted. */
     DISABLE("disable"),
-    /** Encrypted where the server insists; nothing is checked. */
+    /** Encrypts if the server requires it, without verification. */
     ALLOW("allow"),
-    /** Encrypted where the server offers it; nothing is checked. */
+    /** Encrypts if the server supports it, without verification. */
     PREFER("prefer"),
-    /** Encrypted, whoever answers: no help against somebody in between. */
+    /** Always encrypts, but does not prevent man-in-the-middle attacks. */
     REQUIRE("require"),
-    /** As well signed by an authority that is trusted, for whatever host. */
+    /** Also verifies that a trusted CA signed the certificate. */
     VERIFY_CA("verify-ca"),
-    /** As well for the very host that was asked for. */
+    /** Also verifies the host name. */
     VERIFY_FULL("verify-full");
 
     private final String word;
@@ -47,8 +47,8 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
   }
 
   /**
-   * @param prefix of the settings, for what is told of a wrong one: {@code FAILOVER_NODES}
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param prefix the settings prefix for error messages, such as {@code FAILOVER_NODES}
+   * @throws IllegalArgumentException if the settings are invalid
    */
   public static ServerTls of(String prefix, Optional<String> mode, Optional<String> authorities) {
     String word = mode.map(text -> text.strip().toLowerCase(Locale.ROOT)).orElse("prefer");
@@ -61,7 +61,7 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
             .orElseThrow(() -> new IllegalArgumentException(unknown(prefix, word)));
     if (file.isPresent() && !known.verifies()) {
       throw new IllegalArgumentException(
-          "%s_CA_FILE is given, and %s_TLS=%s checks no certificate: set %s_TLS to verify-full"
+          "%s_CA_FILE is set, but %s_TLS=%s does not verify certificates: set %s_TLS to verify-full"
               .formatted(prefix, prefix, word, prefix));
     }
     return new ServerTls(known, file);
@@ -70,10 +70,10 @@ public record ServerTls(Mode mode, Optional<Path> authorities) {
   private static String unknown(String prefix, String word) {
     String all =
         Arrays.stream(Mode.values()).map(mode -> mode.word).collect(Collectors.joining(", "));
-    return "%s_TLS \"%s\" is none of %s".formatted(prefix, word, all);
+    return "%s_TLS \"%s\" is not one of %s".formatted(prefix, word, all);
   }
 
-  /** What the driver is told. */
+  /** Returns the JDBC driver properties. */
   public Map<String, String> properties() {
     if (!mode.verifies()) {
       return Map.of("sslmode", mode.word);

@@ -7,22 +7,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
 
 /**
- * What lets the program in on the servers of a cluster, with no more rights than it needs.
+ * The commands that give Failover Dashboard least-privilege access to a cluster's servers.
  *
- * @param sql to be run by a superuser in psql on the primary, once; standbys take it over
- * @param hba the line for {@code pg_hba.conf} of every server
- * @param command what puts it there, at a shell of every server as the user postgres
+ * @param sql run once by a superuser in psql on the primary; replicates to the standbys
+ * @param hba the {@code pg_hba.conf} line for every server
+ * @param command a shell command that adds the line; run as the user postgres on every server
  */
 public record Admission(String sql, String hba, String command) {
   private static final String ROLES = read();
 
   /**
-   * Before version 14, and wherever somebody chose so, a server keeps passwords as MD5, which no
-   * line for SCRAM lets in; {@code \\password} asks the session how (PostgreSQL manual, 20.5 and
-   * "psql").
+   * Builds the commands. They set {@code password_encryption}, because an MD5 password (the default
+   * before version 14) fails SCRAM authentication (PostgreSQL manual, 20.5 and "psql").
    *
-   * @param address from which the program comes
-   * @param port of the server: its host may have others, each with a file of its own
+   * @param address the address that Failover Dashboard connects from
+   * @param port selects the server if its host runs several
    */
   public static Admission of(String user, String database, String address, int port) {
     String role = quoted(user);
@@ -45,12 +44,12 @@ public record Admission(String sql, String hba, String command) {
     return new Admission(sql, hba, command);
   }
 
-  /** Others than these are read in lower case, or not at all (PostgreSQL manual, 4.1.1). */
+  /** Quotes an identifier where necessary (PostgreSQL manual, 4.1.1). */
   private static String quoted(String name) {
     return name.matches("[a-z_][a-z0-9_]*") ? name : '"' + name.replace("\"", "\"\"") + '"';
   }
 
-  /** Words such as {@code all} have a meaning there unless quoted (PostgreSQL manual, 20.1). */
+  /** Quotes {@code pg_hba.conf} keywords such as {@code all} (PostgreSQL manual, 20.1). */
   private static String inFile(String name) {
     return name.matches("[a-z0-9_]+") && !name.matches("all|sameuser|samerole|replication")
         ? name
@@ -61,7 +60,7 @@ public record Admission(String sql, String hba, String command) {
   private static String read() {
     try (InputStream script = Admission.class.getResourceAsStream("roles.sql")) {
       if (script == null) {
-        throw new IllegalStateException("The program lacks roles.sql");
+        throw new IllegalStateException("The resource roles.sql is missing");
       }
       return new String(script.readAllBytes(), StandardCharsets.UTF_8)
           .lines()

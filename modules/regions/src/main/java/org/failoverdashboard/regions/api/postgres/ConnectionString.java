@@ -12,12 +12,11 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * What libpq connects by, such as {@code primary_conninfo}: keywords and values, or a URI
- * (PostgreSQL manual, 32.1.1 "Connection Strings"). Read as libpq reads it (fe-connect.c, {@code
- * conninfo_parse} and {@code conninfo_uri_parse_options}), and written as keywords and values.
+ * Parses and edits a libpq connection string, such as {@code primary_conninfo}. It reads the
+ * keyword/value and URI formats as libpq does (PostgreSQL manual, 32.1.1; fe-connect.c, {@code
+ * conninfo_parse} and {@code conninfo_uri_parse_options}) and writes the keyword/value format.
  *
- * <p>Invariant: no message and no {@link #toString} holds a part of it: there may be a password in
- * it.
+ * <p>Invariant: messages and {@link #toString} never contain values, which may be passwords.
  */
 public final class ConnectionString {
   private static final String HOST = "host";
@@ -26,10 +25,10 @@ public final class ConnectionString {
   private static final String SERVICE = "service";
   private static final String SESSION = "target_session_attrs";
 
-  /** By these it would turn away from a primary. */
+  /** Values of {@code target_session_attrs} that reject a primary. */
   private static final Set<String> STANDBYS_ONLY = Set.of("standby", "read-only");
 
-  /** How a socket's directory begins, or its name without a file. */
+  /** The first character of a Unix socket directory or abstract socket name. */
   private static final Set<Character> SOCKET = Set.of('/', '@');
 
   private final Map<String, String> values;
@@ -55,18 +54,15 @@ public final class ConnectionString {
   }
 
   /**
-   * Whether it takes only servers whose certificate names the host by which it leads there. By the
-   * system's certificates libpq does so unasked (PostgreSQL manual, 32.1.2, sslrootcert).
+   * Whether libpq verifies the host name. {@code sslrootcert=system} implies this (PostgreSQL
+   * manual, 32.1.2).
    */
   public boolean checksHost() {
     return value("sslmode").filter("verify-full"::equals).isPresent()
         || value("sslrootcert").filter("system"::equals).isPresent();
   }
 
-  /**
-   * Where it leads, in the order in which it is tried: by name where there is one, and by address
-   * besides. Sockets of this host are left out.
-   */
+  /** Returns the {@code host} and then the {@code hostaddr} entries, without Unix sockets. */
   public List<HostPort> addresses() {
     List<HostPort> addresses = new ArrayList<>();
     String[] ports = values.getOrDefault(PORT, "").split(",", -1);
@@ -82,7 +78,7 @@ public final class ConnectionString {
     return List.copyOf(addresses);
   }
 
-  /** 0 for what libpq would not take. */
+  /** Returns 0 for an invalid port. */
   private static int port(String text) {
     String port = text.strip();
     if (port.isEmpty()) {
@@ -94,11 +90,11 @@ public final class ConnectionString {
   }
 
   /**
-   * A copy that leads to one primary. Only that one: of several, a standby could choose an old
-   * primary that came back, and confirm its commits.
+   * Returns a copy that points only to the given primary. With several hosts, a standby could
+   * connect to a former primary and confirm its commits.
    *
-   * <p>What is not named here, libpq takes from the file of a service, and an address goes before a
-   * host. An empty one is named, and none (fe-connect.c, {@code parseServiceFile} and {@code
+   * <p>A service file could supply a {@code hostaddr}, which takes precedence over {@code host}. An
+   * explicit empty value prevents that (fe-connect.c, {@code parseServiceFile} and {@code
    * pqConnectOptions2}).
    */
   public ConnectionString to(HostPort primary) {
@@ -116,10 +112,7 @@ public final class ConnectionString {
     return new ConnectionString(changed);
   }
 
-  /**
-   * The text unchanged where it leads to that primary, or cannot be read; otherwise one that does,
-   * as by {@link #to}.
-   */
+  /** Applies {@link #to} unless the text already includes the primary or cannot be parsed. */
   public static String leading(String text, HostPort primary) {
     try {
       ConnectionString read = parse(text);
@@ -129,14 +122,14 @@ public final class ConnectionString {
     }
   }
 
-  /** A copy under that name: by it a primary knows its standbys. */
+  /** Returns a copy with the given {@code application_name}. */
   public ConnectionString as(String applicationName) {
     Map<String, String> changed = new LinkedHashMap<>(values);
     changed.put("application_name", applicationName);
     return new ConnectionString(changed);
   }
 
-  /** In keywords and values, which libpq takes wherever it takes a URI. */
+  /** Returns the keyword/value format. */
   public String format() {
     return values.entrySet().stream()
         .map(pair -> pair.getKey() + "='" + escaped(pair.getValue()) + "'")
@@ -157,7 +150,7 @@ public final class ConnectionString {
         "the connection string cannot be read: %s at character %d".formatted(why, at + 1));
   }
 
-  /** {@code keyword = value}, as often as there are; a later one replaces an earlier one. */
+  /** Parses the keyword/value format. The last value of a keyword wins. */
   private static final class Pairs {
     private static final String BLANKS = " \t\n\u000b\f\r";
 
@@ -210,7 +203,7 @@ public final class ConnectionString {
         append(value);
       }
       if (at >= text.length()) {
-        throw unreadable("no end of the quotes that begin", begin);
+        throw unreadable("unterminated quoted value", begin);
       }
       at++;
       return value.toString();
@@ -237,7 +230,7 @@ public final class ConnectionString {
     }
   }
 
-  /** {@code postgresql://user:password@host:port,host:port/dbname?keyword=value&...}. */
+  /** Parses {@code postgresql://user:password@host:port,host:port/dbname?keyword=value&...}. */
   private static final class Uri {
     private final String text;
     private final Map<String, String> values = new LinkedHashMap<>();
@@ -265,7 +258,7 @@ public final class ConnectionString {
       return values;
     }
 
-    /** There is one only where an {@code @} comes before the first slash. */
+    /** Credentials are present only if an {@code @} precedes the first slash. */
     private void user() {
       int end = at + length("@/");
       if (end == text.length() || text.charAt(end) != '@') {
@@ -289,15 +282,15 @@ public final class ConnectionString {
       put(PORT, String.join(",", ports));
     }
 
-    /** An IPv6 address, whose colons are no end of it. */
+    /** Reads a bracketed IPv6 address. */
     private String bracketed() {
       int begin = at;
       String address = until("]");
       if (address.isEmpty() || !next(']')) {
-        throw unreadable("no IPv6 address in the brackets that begin", begin - 1);
+        throw unreadable("empty or unterminated IPv6 address", begin - 1);
       }
       if (at < text.length() && ":/?,".indexOf(text.charAt(at)) < 0) {
-        throw unreadable("something unexpected after an IPv6 address", at);
+        throw unreadable("unexpected text after an IPv6 address", at);
       }
       return address;
     }
@@ -314,7 +307,7 @@ public final class ConnectionString {
         throw unreadable("a second \"=\" in a parameter", begin);
       }
       next('&');
-      // Of JDBC's parameters libpq knows this one.
+      // libpq accepts ssl=true for JDBC compatibility.
       boolean ssl = keyword.equals("ssl") && value.equals("true");
       values.put(ssl ? "sslmode" : keyword, ssl ? "require" : decoded(value, begin));
     }
@@ -345,7 +338,7 @@ public final class ConnectionString {
       }
     }
 
-    /** Blanks around it are left out, as libpq does from version 18 on. */
+    /** Percent-decodes a value and strips surrounding whitespace, as libpq 18 does. */
     private static String decoded(String encoded, int begin) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       String part = encoded.strip();
@@ -366,7 +359,7 @@ public final class ConnectionString {
       int high = percent + 2 < part.length() ? Character.digit(part.charAt(percent + 1), 16) : -1;
       int low = high < 0 ? -1 : Character.digit(part.charAt(percent + 2), 16);
       if (low < 0 || high + low == 0) {
-        throw unreadable("\"%\" without the code of a character, in the part that begins", begin);
+        throw unreadable("invalid percent-encoding in the component", begin);
       }
       return 16 * high + low;
     }

@@ -1,11 +1,11 @@
 package org.failoverdashboard.regions.api.postgres;
 
 /**
- * Something that the program's user may or may not do on a node's server, as the server says.
+ * A PostgreSQL privilege that Failover Dashboard uses, and whether its role has it on a node.
  *
- * @param right stable, for programs: {@code promote}
- * @param given whether it may
- * @param neededFor what the program does by it, a few words
- * @param grant the statement by which a superuser gives it
+ * @param right a stable id, such as {@code promote}
+ * @param given whether the privilege is granted
+ * @param neededFor a short description of its purpose
+ * @param grant the statement with which a superuser grants it
  */
 public record NodeRight(String right, boolean given, String neededFor, String grant) {}

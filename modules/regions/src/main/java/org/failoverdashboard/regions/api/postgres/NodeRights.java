@@ -5,16 +5,15 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 
-/** Asks the servers that are watched what the program may do there. */
+/** Checks the privileges of Failover Dashboard's role on a monitored node. */
 public interface NodeRights {
   /**
-   * Signs in to the node's server as an observer does.
+   * Connects with the node's monitoring credentials and checks the privileges.
    *
-   * @return all rights that the program has a use for, given or not
-   * @throws NotInInventoryException when there is no such node
-   * @throws InvalidInputException naming the field of the node by which its server cannot be signed
-   *     in to
-   * @throws MissingSecretException when the reference to its password leads nowhere
+   * @return all relevant privileges, granted or not
+   * @throws NotInInventoryException if the node does not exist
+   * @throws InvalidInputException naming the node field that caused a connection failure
+   * @throws MissingSecretException if the password cannot be resolved
    */
   List<NodeRight> of(String cluster, String node);
 }

@@ -9,15 +9,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The {@code synchronous_standby_names} by which this program has commits wait so that nothing is
- * lost: for any one of all nodes that may lead. The same text is right on each of them, since none
- * waits for itself.
+ * Formats and recognizes the {@code synchronous_standby_names} value that Failover Dashboard sets
+ * for lossless failover: any one of the promotable nodes. The same value works on every node,
+ * because a node never waits for itself.
  */
 public final class QuorumList {
-  /** With one alone, writes would stop as soon as either server is away. */
+  /** With a single standby, writes would stop whenever either server is unavailable. */
   public static final int FEWEST_STANDBYS = 2;
 
-  /** As it is written here, and hardly by anybody else: a primary and at least two standbys. */
+  /** Matches the exact generated format, with a primary and at least two standbys. */
   private static final Pattern FORM =
       Pattern.compile("ANY 1 \\(\"([a-z0-9-]+(?:\", \"[a-z0-9-]+){2,})\"\\)");
 
@@ -29,7 +29,7 @@ public final class QuorumList {
         .collect(Collectors.joining(", ", "ANY 1 (", ")"));
   }
 
-  /** Whom a setting names that is one of these; empty where it is none. */
+  /** Returns the listed nodes, or empty if the setting is not in the generated format. */
   public static Optional<Set<String>> nodes(String setting) {
     Matcher form = FORM.matcher(setting);
     return form.matches()

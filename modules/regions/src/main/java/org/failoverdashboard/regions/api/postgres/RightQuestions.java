@@ -10,17 +10,14 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Asks a server, in one statement, for each right that the program has a use for. docs/roles.sql
- * gives them.
- */
+/** Queries a server for all privileges that Failover Dashboard uses. docs/roles.sql grants them. */
 public final class RightQuestions {
-  /** From when on single settings can be granted (PostgreSQL manual, E.19, "GRANT"). */
+  /** The first version with per-parameter privileges (PostgreSQL manual, E.19, "GRANT"). */
   private static final int SETTINGS_GRANTED_SINCE = 15;
 
   /**
-   * Since 17 ALTER SYSTEM can be switched off for everybody, superusers too (PostgreSQL manual,
-   * 19.1, {@code allow_alter_system}); operators for Kubernetes do so.
+   * Since version 17, ALTER SYSTEM can be disabled even for superusers (PostgreSQL manual, 19.1,
+   * {@code allow_alter_system}). Kubernetes operators do this.
    */
   private static final String ALTER_SYSTEM =
       "coalesce(current_setting('allow_alter_system', true), 'on')::bool";
@@ -30,19 +27,19 @@ public final class RightQuestions {
 
   private static final String SUPERUSER = "current_setting('is_superuser')::bool";
 
-  /** The right to read the view {@code pg_file_settings}. */
+  /** The privilege to read {@code pg_file_settings}. */
   public static final String SETTINGS_FILES = "read-settings-files";
 
-  /** The right to read the view {@code pg_hba_file_rules}. */
+  /** The privilege to read {@code pg_hba_file_rules}. */
   public static final String ACCESS_RULES = "read-access-rules";
 
-  /** The right that only superusers have. */
+  /** The privilege to terminate superuser sessions, which only superusers have. */
   public static final String SUPERUSERS = "end-sessions-of-superusers";
 
-  /** How the rights to change a setting begin. */
+  /** The id prefix of privileges to change a parameter. */
   private static final String SET = "set-";
 
-  /** The right to change {@code primary_slot_name}. */
+  /** The privilege to change {@code primary_slot_name}. */
   public static final String SLOT_NAME = SET + "primary-slot-name";
 
   /**
@@ -56,68 +53,71 @@ public final class RightQuestions {
           new Question(
               "watch",
               "pg_has_role('pg_monitor', 'usage')",
-              "to see positions, lag, receivers and settings",
+              "to read WAL positions, lag, WAL receiver status and settings",
               "GRANT pg_monitor TO %s"),
           new Question(
               "read-settings",
               "pg_has_role('pg_read_all_settings', 'usage')",
-              "to read what a standby streams from, before it is cut",
+              "to save a standby's primary_conninfo before detaching it",
               "GRANT pg_read_all_settings TO %s"),
           new Question(
               SETTINGS_FILES,
               "has_table_privilege('pg_file_settings', 'select')"
                   + " and has_function_privilege('pg_show_all_file_settings()', 'execute')",
-              "to see what ALTER SYSTEM wrote, before a promotion and a switchover",
+              "to read ALTER SYSTEM settings before a promotion or switchover",
               "GRANT SELECT ON pg_file_settings TO %1$s;"
                   + " GRANT EXECUTE ON FUNCTION pg_show_all_file_settings() TO %1$s"),
           new Question(
               ACCESS_RULES,
               "has_table_privilege('pg_hba_file_rules', 'select')"
                   + " and has_function_privilege('pg_hba_file_rules()', 'execute')",
-              "to see whether others could stream from a standby that is promoted",
+              "to check that other nodes can stream from a promoted standby",
               "GRANT SELECT ON pg_hba_file_rules TO %1$s;"
                   + " GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO %1$s"),
           new Question(
               "promote",
               "has_function_privilege('pg_promote(boolean, integer)', 'execute')",
-              "to make a standby the primary",
+              "to promote a standby",
               "GRANT EXECUTE ON FUNCTION pg_promote(boolean, integer) TO %s"),
           new Question(
               "reload",
               "has_function_privilege('pg_reload_conf()', 'execute')",
-              "to put a changed setting in force",
+              "to reload the configuration",
               "GRANT EXECUTE ON FUNCTION pg_reload_conf() TO %s"),
           new Question(
               "end-sessions",
               "pg_has_role('pg_signal_backend', 'usage')",
-              "to take writers away in a switchover, and from an old primary",
+              "to terminate sessions during a switchover and on a former primary",
               "GRANT pg_signal_backend TO %s"),
           new Question(
               SUPERUSERS,
               SUPERUSER,
-              "to switch over while a superuser is signed in",
+              "to switch over while a superuser is connected",
               "ALTER ROLE %s SUPERUSER"),
           new Question(
               "keep-slots",
               "(select rolsuper or rolreplication from pg_roles where rolname = current_user)",
-              "to make and drop replication slots, and to keep old primaries from feeding standbys",
+              "to create and drop replication slots, and to stop former primaries from"
+                  + " streaming to standbys",
               "ALTER ROLE %s REPLICATION"),
           new Question(
               "read-histories",
               "has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'execute')",
-              "to recognise where the histories of two servers parted",
+              "to find where the timelines of two servers diverged",
               "GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO %s"));
 
   private static final List<Question> SETTINGS =
       List.of(
-          setting("primary_conninfo", "to cut standbys, and point them to a new primary"),
+          setting("primary_conninfo", "to detach standbys and point them to a new primary"),
           setting(
               "primary_slot_name",
-              "to let a standby stream where the program may not make its slot"),
-          setting("synchronous_standby_names", "to switch over without losing a row"),
-          setting("default_transaction_read_only", "to take an old primary out of use"),
-          setting("synchronous_commit", "to hold back commits that insist there"),
-          setting("wal_receiver_timeout", "to have standbys ask a silent primary for an answer"));
+              "to let a standby stream when its replication slot cannot be created"),
+          setting("synchronous_standby_names", "to switch over without data loss"),
+          setting("default_transaction_read_only", "to make a former primary read-only"),
+          setting("synchronous_commit", "to block commits on a fenced primary"),
+          setting(
+              "wal_receiver_timeout",
+              "to make standbys request a reply from an unresponsive primary"));
 
   private RightQuestions() {}
 
@@ -129,12 +129,12 @@ public final class RightQuestions {
         "GRANT ALTER SYSTEM ON PARAMETER " + name + " TO %s");
   }
 
-  /** Before the version that knows it, only superusers may. */
+  /** Before version 15, only superusers can use ALTER SYSTEM. */
   private static Question ofSuperuser(Question setting) {
     return new Question(setting.right(), SUPERUSER, setting.neededFor(), "ALTER ROLE %s SUPERUSER");
   }
 
-  /** In one round trip, on a connection that is open. */
+  /** Checks all privileges in one round trip. */
   public static List<NodeRight> ask(Connection connection) throws SQLException {
     boolean granted = connection.getMetaData().getDatabaseMajorVersion() >= SETTINGS_GRANTED_SINCE;
     List<Question> questions =

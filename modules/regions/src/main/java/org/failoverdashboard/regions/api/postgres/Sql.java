@@ -15,25 +15,25 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement from its text to its rows. Parameters stand for its question marks in their order; an
- * {@link Instant} may be among them. Given a data source, it has a connection of its own.
+ * JDBC helpers that run statements and map rows. Parameters are positional and may include an
+ * {@link Instant}. The overloads that take a data source open their own connection.
  */
 public final class Sql {
   private Sql() {}
 
-  /** What a row stands for. */
+  /** Maps a row to a value. */
   @FunctionalInterface
   public interface Reading<T> {
     T from(ResultSet row) throws SQLException;
   }
 
-  /** What is done with each row. */
+  /** Consumes a row. */
   @FunctionalInterface
   public interface Taker {
     void take(ResultSet row) throws SQLException;
   }
 
-  /** One after the other, as they are written: they take no parameters. */
+  /** Executes statements without parameters, in order. */
   public static void execute(Connection connection, String... commands) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String command : commands) {
@@ -48,7 +48,7 @@ public final class Sql {
     }
   }
 
-  /** For what it does, whatever it answers. */
+  /** Executes a statement and ignores its result. */
   public static void call(Connection connection, String sql, @Nullable Object... parameters)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -57,7 +57,7 @@ public final class Sql {
     }
   }
 
-  /** How many rows it changed. */
+  /** Executes a statement and returns the number of affected rows. */
   public static int update(Connection connection, String sql, @Nullable Object... parameters)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -118,13 +118,13 @@ public final class Sql {
     return all.isEmpty() ? null : all.getFirst();
   }
 
-  /** Of a question that always has a row for its answer. */
+  /** Returns the first row of a query that must return one. */
   public static <T> T one(
       Connection connection, String sql, Reading<T> reading, @Nullable Object... parameters)
       throws SQLException {
     List<T> all = list(connection, sql, reading, parameters);
     if (all.isEmpty()) {
-      throw new SQLException("no row answers: " + sql);
+      throw new SQLException("The query returned no rows: " + sql);
     }
     return all.getFirst();
   }
@@ -146,13 +146,13 @@ public final class Sql {
     }
   }
 
-  /** The message of a failed batch quotes a whole row; what comes after it says only why. */
+  /** Unwraps a batch failure, whose own message quotes a whole row. */
   public static SQLException withoutRows(SQLException failure) {
     SQLException why = failure.getNextException();
     return failure instanceof BatchUpdateException && why != null ? why : failure;
   }
 
-  /** In one line for people: the lines that follow name values, and places in the statement. */
+  /** Returns the first line of the error. Later lines can contain values. */
   public static String why(SQLException failure) {
     return String.valueOf(withoutRows(failure).getMessage()).lines().findFirst().orElse("");
   }

@@ -6,31 +6,27 @@ import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
 
-/** Has the commits of a cluster wait for a standby, so that no failover loses any. */
+/** Enables and reverts synchronous replication for a cluster, for failover without data loss. */
 public interface SynchronousCommits {
   /**
-   * Lets each standby stream under its node's name, then has every server wait for one of the
-   * others, the primary last, and lets no failover lose anything. Done again it brings the servers
-   * in line with the nodes of today; else it changes nothing.
+   * Sets each standby's application name to its node name, enables synchronous replication on every
+   * server (the primary last), and sets the allowed data loss to zero. Calling it again updates the
+   * servers to the current node list.
    *
-   * @return {@code synchronous_standby_names} as all servers have it now
-   * @throws NotInInventoryException when there is no such cluster
-   * @throws InventoryConflictException when its servers are not as they have to be for that; no
-   *     commit waits then that did not before
-   * @throws InvalidInputException when one of them cannot be signed in to, or refuses a setting
+   * @return the new {@code synchronous_standby_names}
+   * @throws NotInInventoryException if the cluster does not exist
+   * @throws InventoryConflictException if a precondition fails; commit behavior is then unchanged
+   * @throws InvalidInputException if a server rejects the connection or a setting
    */
   String introduce(String cluster, Actor by) throws InterruptedException;
 
   /**
-   * Gives back what {@link #introduce} replaced: the settings of the servers, the primary first,
-   * and how much a failover may lose. What somebody changed since stays, and so do the names under
-   * which standbys stream. Without such an order nothing is changed.
+   * Restores the server settings (the primary first) and the data loss limit that {@link
+   * #introduce} replaced, if it was used. Later manual changes and application names are kept.
    *
-   * @return what was changed, and what stays and why, a sentence each; none where there was nothing
-   *     to give back, and no list that stays
-   * @throws NotInInventoryException when there is no such cluster
-   * @throws InvalidInputException when one of its servers cannot be signed in to: nothing is
-   *     changed then
+   * @return a message for each restored or kept setting
+   * @throws NotInInventoryException if the cluster does not exist
+   * @throws InvalidInputException if a server rejects the connection; nothing is changed then
    */
   List<String> withdraw(String cluster, Actor by);
 }

@@ -1,6 +1,6 @@
 package org.failoverdashboard.regions.api.secrets;
 
-/** The reference to a password (environment variable, file, key) leads nowhere. */
+/** Thrown when a secret cannot be read from its variable or file, or cannot be decrypted. */
 public class MissingSecretException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

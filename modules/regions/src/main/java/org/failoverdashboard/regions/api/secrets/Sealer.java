@@ -2,17 +2,17 @@ package org.failoverdashboard.regions.api.secrets;
 
 import java.util.UUID;
 
-/** Encrypts small secrets that have to be stored. */
+/** Encrypts and decrypts small secrets for storage. */
 public interface Sealer {
   /**
-   * @param context the id of what the secret belongs to; it opens only with the same
-   * @throws MissingSecretException when the program has no usable secret key
+   * @param context the id of the secret's owner; decryption requires the same id
+   * @throws MissingSecretException if no usable secret key is configured
    */
   byte[] seal(UUID context, String secret);
 
   /**
-   * @throws MissingSecretException when it was sealed with another key or for another context, was
-   *     changed, or the program has no usable secret key
+   * @throws MissingSecretException if the key or context differs, the data was modified, or no
+   *     usable secret key is configured
    */
   String open(UUID context, byte[] sealed);
 }

@@ -7,11 +7,11 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.internal.secrets.SecretKeyRotation;
 import org.jspecify.annotations.Nullable;
 
-/** What is done to stored secrets beside the running program. */
+/** Gives command-line tools access to secret encryption and key rotation. */
 public final class SecretTools {
   /**
-   * @param anew how many of each kind were encrypted anew
-   * @param left which open with neither key and stay as they are: whose, and what
+   * @param anew the number of re-encrypted secrets by kind
+   * @param left the owner and kind of each secret that neither key decrypts
    */
   public record Resealed(Map<String, Integer> anew, List<String> left) {
     public Resealed {
@@ -22,25 +22,24 @@ public final class SecretTools {
   private SecretTools() {}
 
   /**
-   * What the program seals with.
+   * Creates the same cipher that the server uses.
    *
-   * @param previous opens as well; null for none
-   * @throws MissingSecretException when one is no key
+   * @param previous an additional decryption key, or null
+   * @throws MissingSecretException if a key is invalid
    */
   public static Sealer sealer(String key, @Nullable String previous) {
     return SecretKeyRotation.sealer(key, previous);
   }
 
   /**
-   * Encrypts everything anew that is stored under another key: all of it in one transaction, or
-   * nothing. What is under the new key already stays, so that it may be done again.
+   * Re-encrypts all stored secrets in one transaction. Secrets that already use the new key are
+   * skipped, so the call can be repeated.
    *
-   * @param key the new one, 32 bytes in Base64
-   * @param previous under which things are stored
-   * @param leaving whether what opens with neither stays as it is
-   * @throws MissingSecretException when one is no key, or something opens with neither and is not
-   *     to be left
-   * @throws SQLException also when somebody else holds a lock for longer than 3 s
+   * @param key the new key, 32 bytes in Base64
+   * @param previous the old key
+   * @param leaving whether to skip secrets that neither key decrypts
+   * @throws MissingSecretException if a key is invalid, or a secret cannot be decrypted or skipped
+   * @throws SQLException also after waiting 3 s for a lock
    */
   public static Resealed reseal(DataSource control, String key, String previous, boolean leaving)
       throws SQLException {

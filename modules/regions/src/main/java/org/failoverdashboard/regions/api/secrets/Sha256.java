@@ -4,11 +4,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The hash by which something is known again without being kept. */
+/** Computes SHA-256 hashes. */
 public final class Sha256 {
   private Sha256() {}
 
-  /** Of its bytes in UTF-8. */
+  /** Hashes the UTF-8 bytes of a string. */
   public static byte[] of(String text) {
     return digest().digest(text.getBytes(StandardCharsets.UTF_8));
   }

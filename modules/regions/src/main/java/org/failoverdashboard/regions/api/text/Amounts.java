@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.api.text;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Time and data in sentences, in the unit that people would take. */
+/** Formats durations and byte counts with readable units. */
 public final class Amounts {
   private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB"};
   private static final int KILO = 1024;

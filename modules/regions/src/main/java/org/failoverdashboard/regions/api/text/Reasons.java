@@ -5,7 +5,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
-/** What people say for why they order something: always asked for, and never empty. */
+/** Validates the reason that a user must give for an operation. */
 public final class Reasons {
   public static final Violation CONTROL_CHARACTERS =
       new Violation("reason", "must not contain control characters");
@@ -14,28 +14,28 @@ public final class Reasons {
 
   private Reasons() {}
 
-  /** What is wrong with it, at the field {@code reason}; empty when nothing is. */
+  /** Returns the violation for the {@code reason} field, if any. */
   public static Optional<Violation> wrong(@Nullable String given) {
     String reason = stripped(given);
     if (reason.isEmpty() || reason.length() > LONGEST) {
       return Optional.of(
-          new Violation("reason", "is required: say why, in 1 to " + LONGEST + " characters"));
+          new Violation("reason", "is required and must have 1 to " + LONGEST + " characters"));
     }
     return cannotBeStored(reason) ? Optional.of(CONTROL_CHARACTERS) : Optional.empty();
   }
 
   /**
-   * Whether it holds control characters other than tabs and ends of lines: PostgreSQL stores no
-   * NUL, and nobody reads the others.
+   * Whether the text contains control characters other than tabs and line breaks. PostgreSQL cannot
+   * store NUL, and the others are unreadable.
    */
   public static boolean cannotBeStored(String text) {
     return text.chars().anyMatch(c -> Character.isISOControl(c) && "\t\r\n".indexOf(c) < 0);
   }
 
   /**
-   * The given reason without the space around it.
+   * Returns the stripped reason.
    *
-   * @throws InvalidInputException when it is missing or too long
+   * @throws InvalidInputException if it is missing or invalid
    */
   public static String required(@Nullable String given) {
     wrong(given)
@@ -45,7 +45,7 @@ public final class Reasons {
     return stripped(given);
   }
 
-  /** Without the space around it; empty when there is none. */
+  /** Strips whitespace and converts null to an empty string. */
   public static String stripped(@Nullable String given) {
     return given == null ? "" : given.strip();
   }

@@ -4,16 +4,16 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What somebody may have meant who wrote a name that nobody has. */
+/** Suggests the closest known name for a misspelled one. */
 public final class Typos {
   private Typos() {}
 
-  /** The one that takes the fewest changes; empty where there is none at all. */
+  /** Returns the name with the smallest edit distance, or empty if there are no names. */
   public static Optional<String> nearest(String written, Stream<String> known) {
     return known.min(Comparator.comparingInt(each -> distance(written, each)));
   }
 
-  /** So many letters have to be put in, taken out or changed (Levenshtein, 1966). */
+  /** Returns the Levenshtein distance. */
   public static int distance(String one, String other) {
     int[] row = new int[other.length() + 1];
     for (int at = 0; at < row.length; at++) {

@@ -1,9 +1,6 @@
 package org.failoverdashboard.regions.api.time;
 
-/**
- * How often something may be done: so many times at once, then at a steady pace. Any number of
- * threads may ask.
- */
+/** A thread-safe token bucket rate limiter. */
 public final class Allowance {
   private final double most;
   private final double perNano;
@@ -11,9 +8,9 @@ public final class Allowance {
   private long sinceNanos;
 
   /**
-   * @param burst how often at once
-   * @param perSecond how often in the long run
-   * @param nowNanos the monotonic clock
+   * @param burst the bucket capacity
+   * @param perSecond the refill rate
+   * @param nowNanos monotonic time
    */
   public Allowance(int burst, double perSecond, long nowNanos) {
     this.most = burst;
@@ -22,7 +19,7 @@ public final class Allowance {
     this.sinceNanos = nowNanos;
   }
 
-  /** Takes one, if there is one left. */
+  /** Takes a token if one is available. */
   public synchronized boolean take(long nowNanos) {
     left = Math.min(most, left + Math.max(0, nowNanos - sinceNanos) * perNano);
     sinceNanos = Math.max(sinceNanos, nowNanos);

@@ -2,9 +2,9 @@ package org.failoverdashboard.regions.api.time;
 
 import java.util.UUID;
 
-/** Where new identities come from. */
+/** Generates unique ids. */
 @FunctionalInterface
 public interface Ids {
-  /** A new UUIDv7: ordered by the time of its making (RFC 9562, section 5.7). */
+  /** Returns a new time-ordered UUIDv7 (RFC 9562, section 5.7). */
   UUID next();
 }

@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.api.time;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The machine's clocks: the one place in which the program asks for them or sleeps. */
+/** Implements {@link Time} with the system clocks. No other class reads them or sleeps directly. */
 public final class SystemTime implements Time {
   @Override
   public Instant now() {

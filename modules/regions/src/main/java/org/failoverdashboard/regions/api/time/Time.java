@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The only way to the clock. The wall clock is for people; whatever is decided or measured uses
- * {@link #nanoTime}, which no change of the machine's clock touches.
+ * Provides the clocks and sleeping. The wall clock is for display; decisions and measurements use
+ * {@link #nanoTime}, which clock adjustments do not affect.
  */
 public interface Time {
   /** The wall clock, for display and records. */

@@ -3,7 +3,7 @@ package org.failoverdashboard.regions.api.time;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 
-/** Makes UUIDv7 as RFC 9562, section 5.7: 48 bits of milliseconds, then random bits. */
+/** Generates UUIDv7 values (RFC 9562, section 5.7): 48 bits of milliseconds, then random bits. */
 public final class UuidV7 implements Ids {
   private final Time time;
   private final RandomGenerator random;

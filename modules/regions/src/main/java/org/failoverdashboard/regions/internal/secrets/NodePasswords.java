@@ -17,7 +17,7 @@ import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.domain.PasswordReference;
 import org.jspecify.annotations.Nullable;
 
-/** Follows what is stored of a node's password to the password itself. */
+/** Resolves node and Patroni passwords from ciphertext, environment variables or files. */
 @Dependent
 public final class NodePasswords {
   private final Sealer sealer;
@@ -39,7 +39,7 @@ public final class NodePasswords {
   }
 
   /**
-   * @throws MissingSecretException when it leads nowhere
+   * @throws MissingSecretException if the password cannot be resolved
    */
   public String of(NodeId node, StoredAccess access) {
     if (access.encrypted() != null) {
@@ -49,9 +49,9 @@ public final class NodePasswords {
   }
 
   /**
-   * With the password that is stored.
+   * Returns the Patroni settings with the password.
    *
-   * @throws MissingSecretException when it cannot be opened
+   * @throws MissingSecretException if it cannot be decrypted
    */
   public PatroniApi of(ClusterId cluster, StoredPatroni patroni) {
     byte[] secret = patroni.secret();
@@ -60,12 +60,12 @@ public final class NodePasswords {
         : patroni.api().opened(sealer.open(cluster.value(), secret));
   }
 
-  /** Whether exactly this password is stored encrypted; false also when it cannot be opened. */
+  /** Whether the stored password equals this one; false if it cannot be decrypted. */
   public boolean isStored(NodeId node, StoredAccess access, String password) {
     return isStored(node.value(), access.encrypted(), password);
   }
 
-  /** Whether exactly this password is what is sealed for that id; false if it cannot be opened. */
+  /** Whether the ciphertext decrypts to this password. */
   public boolean isStored(UUID context, byte @Nullable [] sealed, @Nullable String password) {
     try {
       return sealed != null && sealer.open(context, sealed).equals(password);
@@ -75,20 +75,19 @@ public final class NodePasswords {
   }
 
   /**
-   * @throws MissingSecretException when the reference leads nowhere
+   * @throws MissingSecretException if the reference cannot be resolved
    */
   public String behind(@Nullable String reference) {
     PasswordReference parsed =
         PasswordReference.parse(reference)
-            .orElseThrow(
-                () -> new MissingSecretException("the reference to the password cannot be read"));
+            .orElseThrow(() -> new MissingSecretException("the password reference is invalid"));
     return switch (parsed) {
       case PasswordReference.Variable(String name) -> variable(name);
       case PasswordReference.InFile(String path) -> firstLine(path);
     };
   }
 
-  /** Why what a node names is refused, a sentence, whether or not it is there; empty when not. */
+  /** Returns why a reference is forbidden, if it is. Does not check that its target exists. */
   public Optional<String> refusal(String reference) {
     return PasswordReference.parse(reference)
         .flatMap(parsed ->
@@ -101,7 +100,7 @@ public final class NodePasswords {
     String value = environment.apply(name);
     if (value == null || value.isEmpty()) {
       throw new MissingSecretException(
-          "the environment variable " + name + " is not set where this program runs");
+          "the environment variable " + name + " is not set for Failover Dashboard");
     }
     return value;
   }
@@ -117,7 +116,7 @@ public final class NodePasswords {
       throw new MissingSecretException(
           "the file "
               + path
-              + " cannot be read by this program; check that it is there, and whose");
+              + " cannot be read by Failover Dashboard; check its path and permissions");
     }
   }
 }

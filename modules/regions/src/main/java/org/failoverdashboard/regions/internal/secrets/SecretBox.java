@@ -16,13 +16,13 @@ import javax.crypto.spec.HKDFParameterSpec;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 
 /**
- * Encrypts the passwords of nodes: AES-256-GCM (NIST SP 800-38D) under a key derived by HKDF (RFC
- * 5869) from the program's secret key.
+ * Encrypts secrets with AES-256-GCM (NIST SP 800-38D), using a key derived from the secret key by
+ * HKDF (RFC 5869).
  *
- * <p>Each ciphertext has a random nonce of its own and is bound to its node's id as associated
- * data: copied into another node's row it does not open.
+ * <p>Each ciphertext has a random nonce and uses its owner's id as associated data, so it cannot be
+ * decrypted in another row.
  *
- * <p>Layout: one byte version, 12 bytes nonce, ciphertext with its tag of 16 bytes.
+ * <p>Layout: a version byte, a 12-byte nonce, and the ciphertext with its 16-byte tag.
  */
 final class SecretBox {
   private static final byte VERSION = 1;
@@ -40,15 +40,15 @@ final class SecretBox {
   }
 
   /**
-   * @param base64 the program's secret key, 32 bytes in Base64
-   * @throws MissingSecretException when it is not that
+   * @param base64 the secret key, 32 bytes in Base64
+   * @throws MissingSecretException if the key is invalid
    */
   static SecretBox of(String base64, SecureRandom random) {
     return of(base64, "FAILOVER_SECRET_KEY", random);
   }
 
   /**
-   * @param setting where the key comes from, for people
+   * @param setting the setting name for error messages
    */
   static SecretBox of(String base64, String setting, SecureRandom random) {
     try {
@@ -61,13 +61,13 @@ final class SecretBox {
     } catch (IllegalArgumentException notBase64) {
       throw notAKey(setting);
     } catch (GeneralSecurityException absent) {
-      throw new IllegalStateException("this Java has no HKDF-SHA256", absent);
+      throw new IllegalStateException("This JVM does not support HKDF-SHA256", absent);
     }
   }
 
   private static MissingSecretException notAKey(String setting) {
     return new MissingSecretException(
-        setting + " is not 32 bytes in Base64; make one with: openssl rand -base64 32");
+        setting + " is not 32 bytes in Base64; generate a key with: openssl rand -base64 32");
   }
 
   byte[] seal(UUID node, String password) {
@@ -82,17 +82,17 @@ final class SecretBox {
           .put(ciphertext)
           .array();
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("AES-GCM refused to encrypt", impossible);
+      throw new IllegalStateException("AES-GCM encryption failed", impossible);
     }
   }
 
   /**
-   * @throws MissingSecretException when it was sealed with another key or for another node, or was
-   *     changed
+   * @throws MissingSecretException if the key or owner differs, or the data was modified
    */
   String open(UUID node, byte[] sealed) {
     if (sealed.length <= 1 + NONCE_BYTES || sealed[0] != VERSION) {
-      throw new MissingSecretException("the stored password has a form this version cannot read");
+      throw new MissingSecretException(
+          "the stored password has a format that this version cannot read");
     }
     byte[] nonce = new byte[NONCE_BYTES];
     ByteBuffer.wrap(sealed, 1, NONCE_BYTES).get(nonce);
@@ -102,8 +102,8 @@ final class SecretBox {
       return new String(cipher.doFinal(sealed, start, sealed.length - start), UTF_8);
     } catch (GeneralSecurityException doesNotOpen) {
       throw new MissingSecretException(
-          "the stored password does not open with this FAILOVER_SECRET_KEY;"
-              + " set the key it was stored with, or store the password again");
+          "the stored password cannot be decrypted with this FAILOVER_SECRET_KEY; set"
+              + " the key it was stored with, or enter the password again");
     }
   }
 

@@ -7,9 +7,8 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which files may hold passwords of nodes: those below one directory that whoever runs the program
- * names. Whoever may declare a node could otherwise have any file that the program can read sent,
- * its first line, to a server of their own.
+ * Restricts password files to one configured directory. Otherwise a user who can add a node could
+ * send the first line of any readable file to their own server.
  */
 public final class SecretFiles {
   private final @Nullable Path directory;
@@ -21,12 +20,12 @@ public final class SecretFiles {
     this.directory = directory.map(each -> each.toAbsolutePath().normalize()).orElse(null);
   }
 
-  /** Why that path is refused, a sentence; empty when it is not. Looks at no file. */
+  /** Returns why a path is forbidden, if it is, without accessing the file system. */
   Optional<String> refusal(String path) {
     if (directory == null) {
       return Optional.of(
-          "must be env:NAME: files are read only where FAILOVER_SECRETS_DIRECTORY names the"
-              + " directory that holds them");
+          "must be env:NAME, because file references require FAILOVER_SECRETS_DIRECTORY"
+              + " to be set");
     }
     Path wanted = Path.of(path);
     boolean below = wanted.equals(wanted.normalize()) && isBelow(wanted, directory);
@@ -34,11 +33,11 @@ public final class SecretFiles {
   }
 
   /**
-   * Where the file really is: links may lead from place to place within the directory, as
-   * Kubernetes makes them, and nowhere else.
+   * Resolves a file's real path. Symbolic links, which Kubernetes uses, must stay inside the
+   * directory.
    *
-   * @throws IOException when it is not there
-   * @throws MissingSecretException when it is refused
+   * @throws IOException if the file does not exist
+   * @throws MissingSecretException if the path is forbidden
    */
   Path find(String path) throws IOException {
     Path root = directory;
@@ -49,7 +48,10 @@ public final class SecretFiles {
     Path found = Path.of(path).toRealPath();
     if (!isBelow(found, root.toRealPath())) {
       throw new MissingSecretException(
-          "the file " + path + " is a link that leads out; it " + outside(root));
+          "the file "
+              + path
+              + " links to a file outside the secrets directory; it "
+              + outside(root));
     }
     return found;
   }

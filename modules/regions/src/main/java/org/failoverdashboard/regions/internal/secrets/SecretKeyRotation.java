@@ -20,24 +20,24 @@ import org.failoverdashboard.regions.api.secrets.SecretTools.Resealed;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts what is stored anew, under another key.
+ * Re-encrypts all stored secrets with a new key.
  *
- * <p>Invariant: whoever reads sees all of it under the old key or all of it under the new one; and
- * nobody writes meanwhile. A failover that runs has to write: so nobody waits for long.
+ * <p>Invariant: the change is atomic for readers, and writers are blocked while it runs. Lock waits
+ * are short, because a running failover must be able to write.
  */
 public final class SecretKeyRotation {
   static final String PREVIOUS = "FAILOVER_SECRET_KEY_PREVIOUS";
 
   /**
-   * Every column that {@link SecretKeys} writes.
+   * A column that {@link SecretKeys} encrypts.
    *
-   * @param what it holds, for people
-   * @param context the column whose id the secret is bound to
-   * @param owner in SQL, whose it is as people know it
+   * @param what a readable description
+   * @param context the id column that the secret is bound to
+   * @param owner an SQL expression for the owner's display name
    */
   private record Sealed(String what, String table, String context, String column, String owner) {}
 
-  /** A node's name is its own within its cluster only; one that was deleted has none. */
+  /** Qualifies a node name with its cluster, or falls back to the id of a deleted node. */
   private static final String NODE =
       """
       coalesce((select cluster.name || '/' || named.name
@@ -47,20 +47,30 @@ public final class SecretKeyRotation {
 
   private static final String OF_NODE = NODE.formatted("node_id");
 
-  /** How many a refusal names: with a wrong key it is about all there are. */
+  /** The maximum number of secrets listed in an error. A wrong key affects all of them. */
   private static final int NAMED = 5;
 
   private static final List<Sealed> ALL =
       List.of(
           new Sealed(
-              "passwords of nodes", "node", "id", "password_encrypted", NODE.formatted("node.id")),
-          new Sealed("passwords for Patroni", "cluster", "id", "patroni_password", "name"),
-          new Sealed("upstreams of cut standbys", "failover_step", "node_id", "upstream", OF_NODE),
-          new Sealed("upstreams of standbys", "node_upstream", "node_id", "upstream", OF_NODE),
-          new Sealed("keys of tokens", "signing_key", "id", "sealed_pair", "id"),
+              "node passwords", "node", "id", "password_encrypted", NODE.formatted("node.id")),
+          new Sealed("Patroni passwords", "cluster", "id", "patroni_password", "name"),
           new Sealed(
-              "tokens of providers", "provider_session", "session", "sealed_id_token", "session"),
-          new Sealed("addresses of alerts", "alert_channel", "id", "sealed_target", "name"));
+              "connection strings of detached standbys",
+              "failover_step",
+              "node_id",
+              "upstream",
+              OF_NODE),
+          new Sealed("standby connection strings", "node_upstream", "node_id", "upstream", OF_NODE),
+          new Sealed("token signing keys", "signing_key", "id", "sealed_pair", "id"),
+          new Sealed(
+              "identity provider tokens",
+              "provider_session",
+              "session",
+              "sealed_id_token",
+              "session"),
+          new Sealed(
+              "notification channel addresses", "alert_channel", "id", "sealed_target", "name"));
 
   private final SecretBox now;
   private final SecretBox before;
@@ -73,13 +83,13 @@ public final class SecretKeyRotation {
     this.leaving = leaving;
   }
 
-  /** What opens with either and seals with the first. */
+  /** Creates a cipher that encrypts with the first key and decrypts with either. */
   public static Sealer sealer(String key, @Nullable String previous) {
     return new SecretKeys(Optional.of(key), Optional.ofNullable(previous), new SecureRandom());
   }
 
   /**
-   * @param leaving whether what opens with neither key stays as it is
+   * @param leaving whether to skip secrets that neither key decrypts
    */
   public static Resealed run(DataSource control, String key, String previous, boolean leaving)
       throws SQLException {
@@ -101,11 +111,10 @@ public final class SecretKeyRotation {
 
   private Map<String, Integer> all(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      // Whoever writes queues behind a lock that is waited for (PostgreSQL manual, Explicit
-      // Locking).
+      // Writers queue behind a pending lock request (PostgreSQL manual, Explicit Locking).
       statement.execute("set local lock_timeout = '3s'");
       for (Sealed sealed : ALL) {
-        // Readers go on; who would write under the old key waits.
+        // Allows reads but blocks writes, which might use the old key.
         statement.execute("lock table " + sealed.table() + " in share row exclusive mode");
       }
     }
@@ -119,7 +128,7 @@ public final class SecretKeyRotation {
     return done;
   }
 
-  /** Rows are named by their places: nobody else writes, so that these stay. */
+  /** Identifies rows by ctid, which is stable while the table is locked. */
   private int each(Connection connection, Sealed sealed) throws SQLException {
     String select =
         "select ctid::text, %s, %s, %s from %s where %2$s is not null order by 4"
@@ -162,12 +171,11 @@ public final class SecretKeyRotation {
   private MissingSecretException unreadable() {
     String more = left.size() > NAMED ? " and " + (left.size() - NAMED) + " more" : "";
     return new MissingSecretException(
-        "Neither key opens what is stored for "
+        "Neither key decrypts the secrets of "
             + String.join(", ", left.stream().limit(NAMED).toList())
             + more
-            + ". Nothing was changed. Give the key it was stored with as "
+            + ". Nothing was changed. Set the key they were stored with in "
             + PREVIOUS
-            + "; or, if it is lost for good, leave what nobody can open as it is with"
-            + " --leave-unreadable on.");
+            + ". If that key is lost, skip them with --leave-unreadable on.");
   }
 }

@@ -7,17 +7,17 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 
 /**
- * Seals with the program's secret key; without one only sealing and opening fail. While a key is
- * replaced by another, both open.
+ * Encrypts with the configured secret key and, during a rotation, also decrypts with the previous
+ * one. A missing key causes an error only when the cipher is used.
  */
 public final class SecretKeys implements Sealer {
   private final Optional<SecretBox> box;
   private final Optional<SecretBox> other;
 
   /**
-   * @param key the program's secret key as configured; empty when there is none
-   * @param previous one that opens as well, and seals nothing; empty when there is none
-   * @throws MissingSecretException when one is there but is no key
+   * @param key the configured secret key, if any
+   * @param previous a key that is used only for decryption, if any
+   * @throws MissingSecretException if a key is invalid
    */
   public SecretKeys(Optional<String> key, Optional<String> previous, SecureRandom random) {
     box = key.filter(text -> !text.isBlank()).map(text -> SecretBox.of(text, random));
@@ -47,6 +47,6 @@ public final class SecretKeys implements Sealer {
   private SecretBox box() {
     return box.orElseThrow(() ->
         new MissingSecretException(
-            "FAILOVER_SECRET_KEY is not set; make one with: openssl rand -base64 32"));
+            "FAILOVER_SECRET_KEY is not set; generate a key with: openssl rand -base64 32"));
   }
 }

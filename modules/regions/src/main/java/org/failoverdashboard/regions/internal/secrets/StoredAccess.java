@@ -5,9 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to sign in to a node, as stored: exactly one of reference and ciphertext is there.
+ * A node's stored credentials, with either a password reference or an encrypted password.
  *
- * @param encrypted made by {@link SecretBox}
+ * @param encrypted produced by {@link SecretBox}
  */
 public record StoredAccess(
     String user, String database, @Nullable String reference, byte @Nullable [] encrypted) {

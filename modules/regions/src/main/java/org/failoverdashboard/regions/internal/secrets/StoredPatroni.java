@@ -5,10 +5,10 @@ import org.failoverdashboard.regions.api.inventory.PatroniApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the Patroni of a cluster takes orders, as stored.
+ * A cluster's stored Patroni REST API settings.
  *
- * @param api without its password
- * @param sealed the password, sealed for the cluster; null where there is none
+ * @param api the settings without the password
+ * @param sealed the encrypted password, or null
  */
 public record StoredPatroni(PatroniApi api, @Nullable ByteBuffer sealed) {
   public byte @Nullable [] secret() {

@@ -13,11 +13,10 @@ import org.failoverdashboard.regions.api.network.ForbiddenAddresses;
 import org.failoverdashboard.regions.api.network.Network;
 
 /**
- * Which servers may be connected to at all: whoever may declare a node could otherwise have the
- * program knock at any door of its network.
+ * Restricts the addresses that nodes may have, to prevent server-side request forgery.
  *
- * <p>Never those of {@link ForbiddenAddresses}. Where a list is configured, nothing else than what
- * it names.
+ * <p>{@link ForbiddenAddresses} are always rejected. If an allowlist is configured, all unlisted
+ * hosts are rejected too.
  */
 @Dependent
 final class AddressRules {
@@ -30,9 +29,9 @@ final class AddressRules {
   }
 
   /**
-   * @param allowed networks ({@code 10.0.0.0/8}), names, and ends of names ({@code *.example.com});
-   *     empty for all
-   * @throws IllegalArgumentException when one of them is none of these
+   * @param allowed CIDR ranges, host names and wildcards such as {@code *.example.com}; empty
+   *     allows all
+   * @throws IllegalArgumentException if an entry is invalid
    */
   AddressRules(List<String> allowed) {
     List<String> given = allowed.stream().map(String::strip).filter(s -> !s.isEmpty()).toList();
@@ -44,10 +43,7 @@ final class AddressRules {
             .toList();
   }
 
-  /**
-   * Why that host is refused, a sentence; empty when it is not. One whose address nobody knows yet
-   * is refused only where a list does not name it.
-   */
+  /** Returns why a host is rejected, if it is. An unresolvable host is checked by name only. */
   Optional<String> refusal(String host) {
     InetAddress[] addresses;
     try {
@@ -64,9 +60,7 @@ final class AddressRules {
     return everything || inNetworks || named(host)
         ? Optional.empty()
         : Optional.of(
-            host
-                + ": not among the addresses that FAILOVER_NODES_ALLOWED names; ask whoever runs"
-                + " this");
+            host + ": not allowed by FAILOVER_NODES_ALLOWED; ask your administrator to add it");
   }
 
   private boolean named(String host) {

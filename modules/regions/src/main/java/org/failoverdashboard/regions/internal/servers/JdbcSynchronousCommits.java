@@ -39,23 +39,23 @@ import org.failoverdashboard.regions.domain.SynchronousPlan.Server;
 import org.failoverdashboard.regions.internal.servers.ReplacedSettings.Before;
 import org.jspecify.annotations.Nullable;
 
-/** Sets by SQL what makes commits wait, over connections of its own. */
+/** Configures synchronous replication with ALTER SYSTEM over dedicated connections. */
 @ApplicationScoped
 public class JdbcSynchronousCommits implements SynchronousCommits {
   private static final String NAMES = "synchronous_standby_names";
   private static final String COMMIT = "synchronous_commit";
 
-  /** The {@link #COMMIT} that the order writes where commits would wait for no disk. */
+  /** The {@link #COMMIT} level that replaces one that does not wait for a standby's flush. */
   private static final String WAITING = "on";
 
   private static final String UPSTREAM = "primary_conninfo";
 
-  /** A standby that streams under another name connects anew. */
+  /** How long a standby may take to reconnect after its application name changes. */
   private static final Duration CONNECTED_ANEW = Duration.ofSeconds(15);
 
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** How {@code synchronous_standby_names} begins while nobody may write there. */
+  /** The prefix of {@code synchronous_standby_names} on a fenced node. */
   private static final String FENCE = "\"failover-dashboard: nobody";
 
   private static final String STREAMING =
@@ -99,7 +99,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
         cluster,
         "cluster.waits_for_standbys",
         by,
-        "has commits wait for a standby, on every server.",
+        "requested synchronous replication on every server.",
         Map.of(NAMES, plan.names(), "renamed", plan.renamed()));
     for (String standby : plan.renamed()) {
       Node node = cluster.node(standby).orElseThrow();
@@ -134,9 +134,9 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
       throw new InventoryConflictException(
           "",
           node.name()
-              + " has synchronous_commit from the command that starts it, before which no ALTER"
-              + " SYSTEM counts: its commits would wait for nobody. Take it out of that command,"
-              + " and restart "
+              + " sets synchronous_commit on its command line, which overrides ALTER"
+              + " SYSTEM. Commits would not wait for a standby to flush them. Remove that"
+              + " option and restart "
               + node.name()
               + ".");
     }
@@ -148,10 +148,10 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
   }
 
   /**
-   * Without an earlier list of this program: that was not there before. People write one of that
-   * form, too, as readiness advises it.
+   * Returns the settings to save for a later revert, excluding a list that Failover Dashboard set.
+   * The format alone is not proof, because readiness recommends the same one to users.
    *
-   * @param ordered whether this program has commits wait already
+   * @param ordered whether Failover Dashboard has already enabled synchronous replication
    */
   private static Map<String, @Nullable String> toBeReplaced(Connection server, boolean ordered)
       throws SQLException {
@@ -168,7 +168,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
     return QuorumList.nodes(names).isPresent();
   }
 
-  /** Before anything is changed, and by whom: what a server has is seen on it alone. */
+  /** Records the request and its user before any server is changed. */
   private void tell(
       Cluster cluster, String type, Actor by, String what, Map<String, Object> payload) {
     happened.fire(
@@ -193,7 +193,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
     }
   }
 
-  /** Were the primary to wait for names under which nobody streams, every write would stop. */
+  /** All writes would block if the primary waited for names that no standby uses. */
   private void awaitStandbys(Cluster cluster, Node primary, SynchronousPlan plan)
       throws InterruptedException {
     String[] names =
@@ -207,7 +207,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
       if (time.nanoTime() > limit) {
         throw new InventoryConflictException(
             "",
-            "Of %d standbys %d stream from %s under the names of their nodes, so no commit waits yet. Look at the logs of the others, and try again."
+            "Synchronous replication needs %d standbys, but only %d stream from %s under their node names. It was not enabled. Check the logs of the other standbys and try again."
                 .formatted(plan.streaming(), streaming, primary.name()));
       }
       time.sleep(POLL);
@@ -219,7 +219,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
     return Sql.one(server, STREAMING, row -> row.getInt(1), server.createArrayOf("text", names));
   }
 
-  /** Looks once more before: it may have become an old primary, which is fenced by that setting. */
+  /** Checks the setting again, because the node may have been fenced through it in the meantime. */
   private void haveWait(Node node, SynchronousPlan plan) {
     at(
         node,
@@ -237,7 +237,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
   @Override
   public List<String> withdraw(String name, Actor by) {
     Cluster cluster = cluster(name);
-    // While the primary waits, the others have to be ready to.
+    // The standbys must keep the setting for as long as the primary has it.
     List<Node> primaryFirst =
         cluster.nodes().stream()
             .sorted(
@@ -263,7 +263,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
         cluster,
         "cluster.waits_no_more",
         by,
-        "gives back what was there before commits waited for a standby.",
+        "requested a return to the previous replication settings.",
         Map.of("nodes", lists.keySet().stream().sorted().toList()));
     List<String> said = new ArrayList<>();
     for (Node node : primaryFirst) {
@@ -272,20 +272,20 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
     }
     if (cluster.policy().maxLossBytes() == 0 && before.maxLossBytes() > 0) {
       allowLoss(name, before.maxLossBytes(), by);
-      said.add("The policy has max_loss_bytes = %d again.".formatted(before.maxLossBytes()));
+      said.add("Restored max_loss_bytes = %d in the policy.".formatted(before.maxLossBytes()));
     }
     replaced.forget(cluster.id());
     return List.copyOf(said);
   }
 
-  /** The list that it stands for comes back with the server. */
+  /** A fenced node gets its previous list back when it is unfenced. */
   private static void requireNoFence(String node, String names) {
     if (names.startsWith(FENCE)) {
       throw new InventoryConflictException(
           "",
           node
-              + " is fenced, and has its list again as soon as it is not: bring it back as a standby"
-              + " (docs/rejoin.md), then try again.");
+              + " is fenced, so its synchronous_standby_names cannot be restored. Rejoin"
+              + " it as a standby (docs/rejoin.md), then try again.");
     }
   }
 
@@ -294,7 +294,7 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
     return requireNonNullElse(SystemSettings.written(server, NAMES), "");
   }
 
-  /** Beside a list that somebody chose since, commits go on to wait as they do. */
+  /** Leaves both settings unchanged if a user has set a different list since. */
   private static List<String> giveBack(
       Node node, Connection server, Map<String, @Nullable String> was) throws SQLException {
     String names = list(server);
@@ -321,15 +321,16 @@ public class JdbcSynchronousCommits implements SynchronousCommits {
       Node node, Connection server, String setting, @Nullable String value) throws SQLException {
     SystemSettings.alter(server, setting, value);
     return value == null
-        ? "%s has no %s of ALTER SYSTEM any more.".formatted(node.name(), setting)
-        : "%s has %s = '%s' again.".formatted(node.name(), setting, value);
+        ? "%s: reset %s.".formatted(node.name(), setting)
+        : "%s: restored %s = '%s'.".formatted(node.name(), setting, value);
   }
 
   private static String stays(String node, String setting, String value) {
-    return "%s keeps %s = '%s', which was set otherwise.".formatted(node, setting, value);
+    return "%s keeps %s = '%s', which was set outside Failover Dashboard."
+        .formatted(node, setting, value);
   }
 
-  /** Others may have changed the policy while standbys connected anew. */
+  /** Reloads the policy, which may have changed while the standbys reconnected. */
   private void allowLoss(String name, long bytes, Actor by) {
     Cluster now = cluster(name);
     PolicyForm policy = PolicyForm.of(now.policy()).with(PolicyField.MAX_LOSS_BYTES, bytes);

@@ -14,13 +14,13 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.internal.Causes;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code replaced_settings}: what an order to lose nothing took the place of. */
+/** Stores the settings that were replaced when synchronous replication was enabled. */
 record ReplacedSettings(DataSource control) {
   private static final JsonMapper JSON = new JsonMapper();
   private static final TypeReference<Map<String, Map<String, @Nullable String>>> SERVERS =
       new TypeReference<>() {};
 
-  /** Of a server that is there already, the first order knew what was before. */
+  /** Keeps a server's first saved values, which are the original ones. */
   private static final String KEEP =
       """
       insert into replaced_settings (cluster_id, max_loss_bytes, servers) values (?, ?, ?::jsonb)
@@ -29,9 +29,8 @@ record ReplacedSettings(DataSource control) {
       """;
 
   /**
-   * @param maxLossBytes of the policy
-   * @param servers by the names of nodes: what {@code ALTER SYSTEM} had written of each setting
-   *     that was replaced there; null where nothing
+   * @param maxLossBytes the policy's previous limit
+   * @param servers the previous {@code ALTER SYSTEM} values by node and setting; null if unset
    */
   record Before(long maxLossBytes, Map<String, Map<String, @Nullable String>> servers) {}
 
@@ -62,7 +61,7 @@ record ReplacedSettings(DataSource control) {
       return work.on(connection);
     } catch (SQLException failure) {
       throw new ControlDatabaseException(
-          "The control database did not answer: " + Causes.rootMessage(failure), failure);
+          "The control database is unavailable: " + Causes.rootMessage(failure), failure);
     }
   }
 
@@ -70,7 +69,7 @@ record ReplacedSettings(DataSource control) {
     try {
       return JSON.writeValueAsString(servers);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("names and values are always writable", impossible);
+      throw new IllegalStateException("Could not serialize the replaced settings", impossible);
     }
   }
 

@@ -24,7 +24,7 @@ import org.failoverdashboard.regions.domain.Draft;
 import org.failoverdashboard.regions.domain.Secret;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 
-/** Signs in to the servers of a draft before they are registered. */
+/** Tests the connections to new or changed nodes before they are saved. */
 @ApplicationScoped
 @ManagedExecutorDefinition(name = ServerCheck.THREADS, virtual = true)
 public class ServerCheck {
@@ -42,23 +42,22 @@ public class ServerCheck {
   private final ServerConnector connector = new ServerConnector();
 
   /**
-   * Without connecting to any.
+   * Validates addresses and password references without connecting.
    *
-   * @throws InvalidInputException naming every server whose address is not to be connected to, or
-   *     whose password is not to be read where it is said to stand
+   * @throws InvalidInputException for each one that is forbidden
    */
   public void refuseForbidden(Draft draft) {
     ofEach(draft, this::forbidden);
   }
 
   /**
-   * @throws InvalidInputException naming every server that cannot be watched, and why
+   * @throws InvalidInputException listing each server that cannot be monitored, with the reason
    */
   public void check(Draft draft) {
     ofEach(draft, this::check);
   }
 
-  /** Asks about all of them at once: names that nobody answers for take their time. */
+  /** Checks all nodes in parallel, because failing DNS lookups are slow. */
   private void ofEach(Draft draft, Function<Draft.Place, Optional<Violation>> question) {
     List<CompletableFuture<Optional<Violation>>> answers =
         draft.newlyReached().stream()

@@ -16,14 +16,14 @@ import org.failoverdashboard.regions.api.network.ServerTls;
 import org.failoverdashboard.regions.api.postgres.SessionSettings;
 import org.postgresql.Driver;
 
-/** Signs in to a server that somebody wants to register. */
+/** Opens short-lived JDBC connections to nodes for discovery, validation and setup. */
 final class ServerConnector {
   private static final String TIMEOUT_SECONDS = "3";
 
   private final Driver driver = new Driver();
 
   /**
-   * @throws SQLException as the driver says
+   * @throws SQLException if the connection fails
    */
   Connection open(HostPort address, Credentials credentials, ServerTls tls) throws SQLException {
     Properties properties = new Properties();
@@ -36,21 +36,21 @@ final class ServerConnector {
     properties.setProperty("gssEncMode", "disable");
     properties.setProperty("ApplicationName", "failover-dashboard");
     properties.setProperty("options", SessionSettings.OPTIONS);
-    // Spares a question of the driver, so that too old a server gets as far as telling its age.
+    // Skips a driver query, so that an unsupported server can still report its version.
     properties.setProperty("assumeMinServerVersion", "9.0");
     String url =
         "jdbc:postgresql://" + address + "/" + URLEncoder.encode(credentials.database(), UTF_8);
     Connection connection = driver.connect(url, properties);
     if (connection == null) {
-      throw new SQLException("not an address of PostgreSQL: " + address, "08001");
+      throw new SQLException("invalid PostgreSQL address: " + address, "08001");
     }
     return connection;
   }
 
   /**
-   * Does the work on a connection of its own to a node of the inventory.
+   * Runs work on a new connection to a node.
    *
-   * @throws InvalidInputException naming the field of the node by which it fails
+   * @throws InvalidInputException naming the node field that caused the failure
    */
   <T> T at(Node node, Inventory inventory, Work<T> work) {
     Credentials credentials = inventory.credentials(node.id());

@@ -44,16 +44,16 @@ import org.failoverdashboard.regions.domain.ServerFacts;
 import org.failoverdashboard.regions.internal.secrets.NodePasswords;
 import org.jspecify.annotations.Nullable;
 
-/** Discovers by signing in to the servers, to all with the same name and password. */
+/** Discovers a cluster over JDBC, using the same credentials for all servers. */
 @ApplicationScoped
 public class ServerDiscovery implements Discovery {
-  /** docs/roles.sql leaves these out, and says what that costs. */
+  /** Optional privileges that docs/roles.sql does not grant. */
   private static final Set<String> LEFT_OUT =
       Set.of("end-sessions-of-superusers", "read-histories");
 
-  private static final String REFUSED = "It could not be created so: %s.";
+  private static final String REFUSED = "Creating the cluster would fail: %s.";
 
-  /** Nothing is recorded of what is only tried. */
+  /** A placeholder, because a dry run records no events. */
   private static final Actor NOBODY = Actor.rule("dry-run");
 
   @Inject Inventory inventory;
@@ -82,7 +82,7 @@ public class ServerDiscovery implements Discovery {
             .toList());
   }
 
-  /** All that the deed would refuse is said before it. */
+  /** Returns the errors that creating the cluster would cause. */
   private Stream<String> refusals(ClusterForm cluster) {
     try {
       editor.edit(new CreateCluster(cluster), new Options(true, true), NOBODY);
@@ -107,14 +107,14 @@ public class ServerDiscovery implements Discovery {
     return Admission.of(server.user(), server.database(), own, server.address().port());
   }
 
-  /** Who may not watch is not shown who streams from where: any server would seem to be alone. */
+  /** Without {@code pg_monitor}, every server appears to have no standbys. */
   private static boolean seesStandbys(FirstAnswer answer) {
     return answer.rights().stream().allMatch(each -> each.given() || !each.right().equals("watch"));
   }
 
   private record FirstAnswer(ServerFacts facts, List<NodeRight> rights) {}
 
-  /** Roles are the same on all servers of a cluster: the first speaks for all. */
+  /** Checks only the first server, because roles are replicated. */
   private static Optional<String> missing(FirstAnswer answer) {
     List<NodeRight> missing =
         answer.rights().stream()
@@ -124,7 +124,7 @@ public class ServerDiscovery implements Discovery {
       return Optional.empty();
     }
     return Optional.of(
-        "What the user may not do there, and how it is given: "
+        "The database user lacks the privileges "
             + missing.stream()
                 .map(each -> each.neededFor() + " (" + each.grant() + ")")
                 .collect(Collectors.joining("; ")));
@@ -137,11 +137,11 @@ public class ServerDiscovery implements Discovery {
         case Secret.Reference(String text) -> passwords.behind(text);
         case Secret.Stored() ->
             throw new InvalidInputException(
-                "password", "is missing; give password, or password_reference");
+                "password", "is missing; specify password or password_reference");
       };
     } catch (MissingSecretException missing) {
       throw new InvalidInputException(
-          "password_reference", requireNonNullElse(missing.getMessage(), "leads nowhere"));
+          "password_reference", requireNonNullElse(missing.getMessage(), "cannot be resolved"));
     }
   }
 
@@ -176,8 +176,8 @@ public class ServerDiscovery implements Discovery {
   }
 
   /**
-   * Under which address a server sees this machine, unless something between them changes it. As
-   * the system's routes say: a connected datagram socket sends nothing (udp(7)).
+   * Returns the local address on the route to a server, ignoring NAT. Connecting a datagram socket
+   * sends no packets (udp(7)).
    */
   private static String ownAddress(HostPort server) {
     InetSocketAddress there = new InetSocketAddress(server.host(), server.port());
@@ -189,7 +189,7 @@ public class ServerDiscovery implements Discovery {
     }
   }
 
-  /** One of those that this machine has; its own loopback where there is no other. */
+  /** Returns a local address, falling back to loopback. */
   private static String ownAddress() {
     try {
       return NetworkInterface.networkInterfaces()

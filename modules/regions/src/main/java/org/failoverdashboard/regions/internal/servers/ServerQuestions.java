@@ -12,7 +12,7 @@ import org.failoverdashboard.regions.domain.ServerFacts;
 import org.failoverdashboard.regions.domain.ServerFacts.Standby;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a server about its place in its cluster (PostgreSQL manual, 27.2 "Statistics System"). */
+/** Queries a server's replication role and connections (PostgreSQL manual, 27.2). */
 final class ServerQuestions {
   private static final String SELF =
       """
@@ -27,7 +27,7 @@ final class ServerQuestions {
       """;
 
   /**
-   * Neither subscribers nor {@code pg_receivewal} and its like, which write and replay nothing
+   * Excludes logical subscribers and tools such as {@code pg_receivewal} that do not replay WAL
    * (PostgreSQL manual, 27.2.4 "pg_stat_replication").
    */
   private static final String STANDBYS =

@@ -16,9 +16,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.internal.Causes;
 import org.jspecify.annotations.Nullable;
 
-/** Says which field of a node is to blame when its server cannot be signed in to. */
+/** Translates a connection failure into a validation error on the responsible node field. */
 final class ServerRefusal {
-  /** The driver's verifier names itself in whatever language it says that a name is wrong. */
+  /** Matches the verifier's class name, because the driver's message is localized. */
   private static final Predicate<String> OTHER_HOST =
       message -> message.contains("PgjdbcHostnameVerifier");
 
@@ -63,7 +63,7 @@ final class ServerRefusal {
       }
     }
     if (OTHER_HOST.test(message(failure))) {
-      return new Violation("host", untrusted(address, "it is made out for other hosts"));
+      return new Violation("host", untrusted(address, "it was issued for other hosts"));
     }
     return failure instanceof SQLTimeoutException ? new Violation("host", silent(address)) : null;
   }
@@ -85,7 +85,7 @@ final class ServerRefusal {
       case "28P01" ->
           new Violation(
               "password",
-              address + ": the server refuses this password of user " + credentials.user());
+              address + ": password authentication failed for user " + credentials.user());
       case "28000" -> new Violation("user", address + ": " + message(failure));
       case "3D000" ->
           new Violation("database", address + ": there is no database " + credentials.database());
@@ -97,17 +97,17 @@ final class ServerRefusal {
 
   private static String untrusted(HostPort address, String reason) {
     return address
-        + ": its certificate does not count ("
+        + ": the server certificate is not trusted ("
         + reason
         + "); check the host name, the server's certificate and FAILOVER_NODES_CA_FILE";
   }
 
   private static String silent(HostPort address) {
-    return address + ": nothing answers in time; check firewalls, the address and the port";
+    return address + ": the connection timed out; check firewalls, the address and the port";
   }
 
   private static String notPostgresql(HostPort address) {
-    return address + ": what listens there does not answer as PostgreSQL does; check the port";
+    return address + ": the service did not respond as a PostgreSQL server; check the port";
   }
 
   private static String message(SQLException failure) {

@@ -10,7 +10,7 @@ import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.failoverdashboard.regions.api.postgres.NodeRights;
 import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
-/** Asks over a connection of its own, made for the question. */
+/** Checks a node's privileges over a dedicated JDBC connection. */
 @ApplicationScoped
 public class ServerRights implements NodeRights {
   @Inject private Inventory inventory;

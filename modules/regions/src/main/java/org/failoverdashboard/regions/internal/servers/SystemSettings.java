@@ -11,17 +11,15 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** Reads what a server itself has of a setting, and changes that by {@code ALTER SYSTEM}. */
+/** Reads server-level settings and changes them with {@code ALTER SYSTEM}. */
 final class SystemSettings {
   private static final String COMMIT = "synchronous_commit";
 
-  /**
-   * Of a commit they do not wait until a standby has it on its disk (PostgreSQL manual, 19.5.1).
-   */
+  /** Levels that do not wait for a standby to flush a commit (PostgreSQL manual, 19.5.1). */
   private static final Set<String> WEAK =
       Set.of("off", "local", "remote_write", "false", "no", "0");
 
-  /** Of the files' the last one counts. */
+  /** The last entry in the configuration files wins. */
   private static final String OF_FILES =
       "select setting from pg_file_settings where name = ? order by seqno desc limit 1";
 
@@ -35,19 +33,19 @@ final class SystemSettings {
        where name = ? and sourcefile like '%/postgresql.auto.conf' order by seqno desc limit 1
       """;
 
-  /** Goes before the files, unless the session's role or database has another one. */
+  /** The command line overrides the files, but a role or database setting hides it. */
   private static final String OF_COMMAND_LINE =
       "select setting from pg_settings where name = ? and source = 'command line'";
 
   private SystemSettings() {}
 
-  /** One that only a reload changes: no session can have another value. */
+  /** Returns the effective value of a setting that sessions cannot override. */
   static String inForce(Connection server, String name) throws SQLException {
     String value = first(server, "select setting from pg_settings where name = ?", name);
     return value == null ? "" : value;
   }
 
-  /** What {@code ALTER SYSTEM} wrote; null where nothing. Fails where nobody can know. */
+  /** Returns the {@code ALTER SYSTEM} value, or null. Fails if the files cannot be parsed. */
   static @Nullable String written(Connection server, String name) throws SQLException {
     try (Statement statement = server.createStatement();
         ResultSet row = statement.executeQuery(UNREAD)) {
@@ -61,24 +59,25 @@ final class SystemSettings {
   }
 
   /**
-   * Whether commits there wait for no standby's disk, by the files: a session shows what its role
-   * or database says instead (PostgreSQL manual, 20.1.3).
+   * Whether the files set a weak commit level. The session's value could reflect a role or database
+   * setting instead (PostgreSQL manual, 20.1.3).
    */
   static boolean commitsEarly(Connection server) throws SQLException {
     String level = first(server, OF_FILES, COMMIT);
     return level != null && WEAK.contains(level.toLowerCase(Locale.ROOT));
   }
 
-  /** Whether the command that started it says so, which no {@code ALTER SYSTEM} changes. */
+  /** Whether the command line sets a weak commit level, which overrides {@code ALTER SYSTEM}. */
   static boolean isStartedEarly(Connection server) throws SQLException {
     String level = first(server, OF_COMMAND_LINE, COMMIT);
     return level != null && WEAK.contains(level);
   }
 
   /**
-   * Takes no parameters, and has to be alone in its transaction (PostgreSQL manual, ALTER SYSTEM).
+   * Changes a setting and reloads. ALTER SYSTEM accepts no bind parameters and cannot run in a
+   * transaction block.
    *
-   * @param value null to take away what is written
+   * @param value null resets the setting
    */
   static void alter(Connection server, String name, @Nullable String value) throws SQLException {
     try (Statement statement = server.createStatement()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerTlsTest {
   @Test
-  void tellsTheDriverWhomToTrust() {
+  void passesTrustSettingsToDriver() {
     assertThat(told(Optional.of("Verify-Full "), Optional.of("/etc/ca.pem")))
         .containsEntry("sslmode", "verify-full")
         .containsEntry("sslrootcert", "/etc/ca.pem");
@@ -22,7 +22,7 @@ class ServerTlsTest {
   }
 
   @Test
-  void encryptsWhereItIsOfferedUnlessSomebodySaysOtherwise() {
+  void defaultsToPrefer() {
     assertThat(ServerTls.of("FAILOVER_NODES", Optional.empty(), Optional.empty()))
         .isEqualTo(ServerTls.WHERE_OFFERED)
         .extracting(ServerTls::mode)
@@ -30,12 +30,11 @@ class ServerTlsTest {
   }
 
   @Test
-  void whatIsWrongIsToldWithWhatToDo() {
+  void rejectsInvalidSettingsWithRemedy() {
     assertThatThrownBy(
             () -> ServerTls.of("FAILOVER_NODES", Optional.of("verify_full"), Optional.empty()))
         .hasMessage(
-            "FAILOVER_NODES_TLS \"verify_full\" is none of disable, allow, prefer, require, verify-ca,"
-                + " verify-full");
+            "FAILOVER_NODES_TLS \"verify_full\" is not one of disable, allow, prefer, require, verify-ca, verify-full");
     assertThatThrownBy(
             () -> ServerTls.of("FAILOVER_NODES", Optional.empty(), Optional.of("/etc/ca.pem")))
         .hasMessageContaining("set FAILOVER_NODES_TLS to verify-full");

@@ -77,7 +77,7 @@ class NodePasswordsTest {
     }
     assertThatThrownBy(() -> passwords.behind("file:" + link))
         .isInstanceOf(MissingSecretException.class)
-        .hasMessageContaining("leads out");
+        .hasMessageContaining("links to a file outside");
   }
 
   @Test
@@ -93,7 +93,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void whatLeadsNowhereIsSaidByItsName() {
+  void namesUnresolvableReference() {
     assertThatThrownBy(() -> passwords.behind("env:ABSENT"))
         .isInstanceOf(MissingSecretException.class)
         .hasMessageContaining("ABSENT is not set");
@@ -103,13 +103,13 @@ class NodePasswordsTest {
   }
 
   @Test
-  void theProgramsOwnSecretsAreNobodysPassword() {
+  void rejectsReferenceToOwnSettings() {
     assertThatThrownBy(() -> passwords.behind("env:FAILOVER_SECRET_KEY"))
         .isInstanceOf(MissingSecretException.class);
   }
 
   @Test
-  void aStoredPasswordIsOpenedAndToldFromAnother() {
+  void decryptsAndComparesStoredPassword() {
     byte[] sealed = sealing.seal(NODE.value(), "stored");
     StoredAccess access = new StoredAccess("u", "db", null, sealed);
     assertThat(passwords.of(NODE, access)).isEqualTo("stored");
@@ -118,7 +118,7 @@ class NodePasswordsTest {
   }
 
   @Test
-  void withoutAKeyNothingIsSealed() {
+  void encryptionRequiresKey() {
     SecretKeys none = new SecretKeys(Optional.empty(), Optional.empty(), new SecureRandom());
     assertThatThrownBy(() -> none.seal(NODE.value(), "p"))
         .isInstanceOf(MissingSecretException.class)

@@ -21,13 +21,16 @@ class AddressRulesTest {
         "100.100.100.200",
         "168.63.129.16"
       })
-  void whatBelongsToNoServerIsNeverConnectedTo(String host) {
-    assertThat(new AddressRules(List.of()).refusal(host)).get().asString().contains("never");
+  void rejectsForbiddenAddresses(String host) {
+    assertThat(new AddressRules(List.of()).refusal(host))
+        .get()
+        .asString()
+        .contains("metadata addresses are not allowed");
     assertThat(new AddressRules(List.of("0.0.0.0/0", "::/0")).refusal(host)).isPresent();
   }
 
   @Test
-  void anythingElseIsAllowedWhereNothingIsListed() {
+  void allowsOtherAddressesWithoutAllowlist() {
     AddressRules open = new AddressRules(List.of());
 
     assertThat(open.refusal("10.1.2.3")).isEmpty();
@@ -36,7 +39,7 @@ class AddressRulesTest {
   }
 
   @Test
-  void aListAllowsWhatItNamesAndNothingElse() {
+  void allowsOnlyListedAddresses() {
     AddressRules listed = new AddressRules(List.of("10.0.0.0/8", " 192.168.7.0/25", "localhost"));
 
     assertThat(listed.refusal("10.255.0.1")).isEmpty();
@@ -49,7 +52,7 @@ class AddressRulesTest {
   }
 
   @Test
-  void aListThatIsNoneIsSaidSo() {
+  void rejectsInvalidAllowlist() {
     assertThatThrownBy(() -> new AddressRules(List.of("10.0.0.0/40")))
         .isInstanceOf(IllegalArgumentException.class);
   }

@@ -29,10 +29,10 @@ class ServerRefusalTest {
 
   @ParameterizedTest
   @CsvSource({
-    "28P01, password, refuses this password of user observer",
+    "28P01, password, password authentication failed for user observer",
     "28000, user, no pg_hba.conf entry",
     "3D000, database, there is no database postgres",
-    "08P01, port, does not answer as PostgreSQL",
+    "08P01, port, did not respond as a PostgreSQL server",
     "53300, host, no pg_hba.conf entry"
   })
   void theSqlStateNamesTheField(String state, String field, String reason) {
@@ -45,28 +45,28 @@ class ServerRefusalTest {
   void theSocketsFailureNamesTheField() {
     assertThat(caused(new UnknownHostException("db1")).reason())
         .isEqualTo("db1: the host name does not resolve; check it, and this machine's DNS");
-    assertThat(caused(new SocketTimeoutException("x")).reason()).contains("nothing answers");
+    assertThat(caused(new SocketTimeoutException("x")).reason()).contains("timed out");
     assertThat(caused(new NoRouteToHostException("x")).reason()).contains("no route");
     assertThat(caused(new ConnectException("Connection refused")).field()).isEqualTo("port");
     assertThat(caused(new ConnectException("Connection timed out")).field()).isEqualTo("host");
-    assertThat(caused(new EOFException()).reason()).contains("not answer as PostgreSQL");
+    assertThat(caused(new EOFException()).reason()).contains("not respond as a PostgreSQL server");
   }
 
   @Test
-  void aCertificateThatDoesNotCountIsToldAsOne() {
+  void reportsUntrustedCertificate() {
     Violation foreign = caused(new SSLException("x", new CertificateException("no path")));
     assertThat(foreign.field()).isEqualTo("host");
-    assertThat(foreign.reason()).contains("certificate does not count", "FAILOVER_NODES_CA_FILE");
+    assertThat(foreign.reason()).contains("certificate is not trusted", "FAILOVER_NODES_CA_FILE");
 
     String driver = "The hostname db1 could not be verified by PgjdbcHostnameVerifier.";
     assertThat(explain(new SQLException(driver, "08006")).reason())
-        .contains("made out for other hosts");
+        .contains("issued for other hosts");
     assertThat(explain(new SQLException("The server does not support SSL.", "08004")).reason())
         .isEqualTo("db1:5432: The server does not support SSL.");
   }
 
   @Test
-  void thePasswordIsNeverSaid() {
+  void omitsPasswordFromError() {
     assertThat(explain(new SQLException("x", "28P01")).toString()).doesNotContain("hunter2");
   }
 
