@@ -30,7 +30,9 @@ import org.failoverdashboard.web.rest.Moments;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Switchovers at a set time. */
+/**
+ * REST resource for scheduled switchovers.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -38,13 +40,12 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class AppointmentsResource {
   /**
-   * A switchover at a set time, as people send it. Null means left out.
-   *
-   * @param target the standby to promote; left out, the best one when its time has come
-   * @param at when it is begun: ISO-8601, such as 2026-12-24T22:00:00Z
-   * @param windowMinutes for how long after that it may still be begun; left out, 15
-   * @param reason required: why
-   */
+ * The request body for scheduling a switchover.
+ * @param target the standby to promote; by default the best one at that time
+ * @param at the start time in ISO-8601, such as 2026-12-24T22:00:00Z
+ * @param windowMinutes how much later it may still start; default 15
+ * @param reason required
+ */
   public record AppointmentForm(
       @Nullable String target,
       @Nullable String at,
@@ -69,8 +70,8 @@ public class AppointmentsResource {
   @Path("appointments")
   @Operation(
       summary =
-          "Switchovers that are set for a time, the next one first, and what became of others")
-  @APIResponse(responseCode = "200", description = "Those of clusters that you may see")
+          "List scheduled switchovers: upcoming first, then finished")
+  @APIResponse(responseCode = "200", description = "The scheduled switchovers of clusters you can view")
   public Page appointments() {
     return new Page(
         appointments.all().stream().filter(one -> caller.visible().sees(one.cluster())).toList());
@@ -79,14 +80,13 @@ public class AppointmentsResource {
   @POST
   @Path("clusters/{name}/appointments")
   @Operation(
-      summary = "Switch a cluster over at a set time",
+      summary = "Schedule a switchover",
       description =
-          "The observer that leads begins it at that moment or as soon after as it can, and never"
-              + " after the window. What is in its way is told as its obstacle, and waited for until"
-              + " the window ends; then it is called off, with an event that says why. So it is when"
-              + " whoever set it may not switch the cluster over any more. A cluster has one at a"
-              + " time.")
-  @APIResponse(responseCode = "201", description = "Set; Location says where it is told")
+          "The leader instance starts it at the given time, or as soon as possible"
++ " within the window. A blocker is reported as obstacle. It is canceled, with"
++ " an event, if the window ends or the requester loses the permission. A"
++ " cluster can have one at a time.")
+  @APIResponse(responseCode = "201", description = "Scheduled; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response make(
       @PathParam("name") String name,
@@ -109,12 +109,14 @@ public class AppointmentsResource {
 
   private static Instant at(@Nullable String at) {
     if (at == null) {
-      throw new InvalidInputException("at", "is required: when it is to be begun");
+      throw new InvalidInputException("at", "is required: the start time of the switchover");
     }
     return Moments.read("at", at);
   }
 
-  /** Beyond what a duration holds it is as wrong as beyond the longest window. */
+  /**
+ * Clamps the value, so that an overflow is rejected like any other out-of-range window.
+ */
   private static Duration window(@Nullable Long minutes) {
     return Duration.ofMinutes(
         minutes == null ? WINDOW_MINUTES : Math.clamp(minutes, -1, Integer.MAX_VALUE));
@@ -122,8 +124,8 @@ public class AppointmentsResource {
 
   @GET
   @Path("clusters/{name}/appointments/{id}")
-  @Operation(summary = "A switchover at a set time, and what became of it")
-  @APIResponse(responseCode = "200", description = "As it stands now")
+  @Operation(summary = "Get a scheduled switchover")
+  @APIResponse(responseCode = "200", description = "Its current state")
   public Appointment appointment(@PathParam("name") String name, @PathParam("id") String id) {
     return appointment(name, PathIds.uuid("id", "an appointment's", id));
   }
@@ -131,9 +133,9 @@ public class AppointmentsResource {
   @POST
   @Path("clusters/{name}/appointments/{id}/call-off")
   @Operation(
-      summary = "Call a switchover at a set time off",
-      description = "Once it was ordered this is a 409: the operation tells how it goes on.")
-  @APIResponse(responseCode = "200", description = "Called off")
+      summary = "Cancel a scheduled switchover",
+      description = "Returns 409 once it has started; follow its operation instead.")
+  @APIResponse(responseCode = "200", description = "Canceled")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Appointment callOff(
       @PathParam("name") String name, @PathParam("id") String id, @Nullable ReasonForm form) {
@@ -146,6 +148,6 @@ public class AppointmentsResource {
     return appointments
         .appointment(id)
         .filter(one -> one.cluster().equals(cluster))
-        .orElseThrow(() -> new NotFoundException(cluster + " has no appointment " + id + "."));
+        .orElseThrow(() -> new NotFoundException(cluster + " has no scheduled switchover " + id + "."));
   }
 }

@@ -25,7 +25,9 @@ import org.failoverdashboard.web.access.Gate;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Four eyes: what a policy asks a second person for. */
+/**
+ * REST resource for approving or denying failovers that require a second user.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -33,22 +35,19 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class ApprovalsResource {
   /**
-   * An answer of a second person.
-   *
-   * @param reason required: why
-   * @param bytesAtRisk of an approval: what was shown to be at risk, in bytes; left out where that
-   *     is unknown. An approval of less than would be lost by now is refused.
-   */
+ * The request body of an approval or denial.
+ * @param reason required
+ * @param bytesAtRisk the data loss that the approver accepts; omitted if unknown. The approval is refused if more is at risk by now.
+ */
   public record ApprovalForm(@Nullable String reason, @Nullable Long bytesAtRisk) {}
 
   /**
-   * What a second person has to know.
-   *
-   * @param decision what would be decided now
-   * @param bytesAtRisk now, in bytes of WAL known to be missing; null when it is unknown
-   * @param grown whether more would be lost by now than was told when it was ordered
-   * @param yours whether who asks stands behind the order, and so may only take it back
-   */
+ * The information an approver needs.
+ * @param decision the current decision
+ * @param bytesAtRisk bytes of WAL known to be missing; null if unknown
+ * @param grown whether more is at risk than at the time of the request
+ * @param yours whether the caller made the request and can therefore only withdraw it
+ */
   public record ApprovalItem(
       org.failoverdashboard.failover.api.Operation operation,
       DecisionItem decision,
@@ -70,7 +69,9 @@ public class ApprovalsResource {
   @Inject private Caller caller;
   @Inject private Gate gate;
 
-  /** Orders that wait. */
+  /**
+ * Operations awaiting approval.
+ */
   public record Waiting(List<org.failoverdashboard.failover.api.Operation> items) {
     public Waiting {
       items = List.copyOf(items);
@@ -80,9 +81,9 @@ public class ApprovalsResource {
   @GET
   @Path("approvals")
   @Operation(
-      summary = "Orders that can lose data and wait for a second person",
-      description = "Those of clusters on which you may act; the longest waiting first.")
-  @APIResponse(responseCode = "200", description = "All of them")
+      summary = "List operations awaiting approval",
+      description = "Covers the clusters you can operate, oldest first.")
+  @APIResponse(responseCode = "200", description = "The pending operations")
   public Waiting waiting() {
     return new Waiting(
         approvals.waiting().stream()
@@ -93,26 +94,27 @@ public class ApprovalsResource {
   @GET
   @Path("operations/{id}/approval")
   @Operation(
-      summary = "What would be decided about such an order now, and what would be lost",
-      description = "Look at it before you approve: what is at risk may have grown.")
-  @APIResponse(responseCode = "200", description = "The order, and the decision of now")
+      summary = "Get the current decision and data loss for an operation awaiting approval",
+      description = "Review this before approving: the data at risk may have grown.")
+  @APIResponse(responseCode = "200", description = "The operation and the current decision")
   public ApprovalItem assess(@PathParam("id") String id) {
-    return ApprovalItem.of(approvals.assess(mine(id, "look at"), identity().name()));
+    return ApprovalItem.of(approvals.assess(mine(id, "review"), identity().name()));
   }
 
   @POST
   @Path("operations/{id}/approve")
   @Operation(
-      summary = "Approve a failover that somebody else ordered and that can lose data",
+      summary = "Approve another user's failover that may lose data",
       description =
-          "By a person who may act on the cluster, and neither ordered it nor made the key that did."
-              + " It is decided again now; 409 when more would be lost than bytes_at_risk says.")
-  @APIResponse(responseCode = "204", description = "Approved; it is carried out within a minute")
+          "The approver must be a user who can operate the cluster, and must not be the"
++ " requester or the creator of the requesting API key. Returns 409 if more"
++ " than bytes_at_risk would now be lost.")
+  @APIResponse(responseCode = "204", description = "Approved; the operation starts within a minute")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
     UUID operation = mine(id, "approve");
     if (!identity().isPerson()) {
-      throw new ForbiddenException("Only a person approves: an API key is nobody's second person.");
+      throw new ForbiddenException("An API key cannot approve an operation. Sign in as a user.");
     }
     ApprovalForm given = required(form);
     approvals.approve(operation, caller.actor(), given.bytesAtRisk(), given.reason());
@@ -120,14 +122,16 @@ public class ApprovalsResource {
 
   @POST
   @Path("operations/{id}/deny")
-  @Operation(summary = "Deny such an order, or take back your own; nothing is done then")
+  @Operation(summary = "Deny an operation awaiting approval, or withdraw your own")
   @APIResponse(responseCode = "204", description = "Denied")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void deny(@PathParam("id") String id, @Nullable ApprovalForm form) {
     approvals.deny(mine(id, "deny"), caller.actor(), required(form).reason());
   }
 
-  /** The order, if it is of a cluster on which the caller may act: the address does not say. */
+  /**
+ * Checks that the caller may operate the operation's cluster, which the URL does not name.
+ */
   private UUID mine(String id, String what) {
     UUID operation = PathIds.uuid("id", "an operation's", id);
     String cluster =
@@ -137,7 +141,7 @@ public class ApprovalsResource {
             .filter(caller.visible()::sees)
             .orElseThrow(() -> new NotFoundException("There is no operation " + id + "."));
     if (!caller.commanded().sees(cluster)) {
-      String asked = what + " an order of " + cluster;
+      String asked = what + " an operation on " + cluster;
       gate.denied(caller.actor(), asked, cluster, identity().name() + " may not " + asked);
       throw new ForbiddenException("Your roles do not allow this on " + cluster + ".");
     }

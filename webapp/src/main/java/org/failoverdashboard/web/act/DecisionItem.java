@@ -11,22 +11,17 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decision as REST tells it.
- *
- * @param rule id of the rule that decides
- * @param wouldPromote the first candidate's name; null when nobody may be promoted
- * @param bytesAtRisk of promoting the first candidate, in bytes of WAL known to be missing; null
- *     when there is no candidate
- * @param loss a sentence about it, which names who does not wait for standbys and may lose what he
- *     had confirmed; null when there is no candidate
- * @param lossExcluded whether it is proved that nothing acknowledged is lost; null when there is no
- *     candidate
- * @param candidates in the order in which they would be promoted, the barred ones last
- * @param vetoes what forbids it, each with how an operator lifts it
- * @param lifted of the vetoes those that the order lifted
- * @param votes what each observer makes of the cluster
- * @param obstacles what keeps it from doing what is asked, each with its ways past it: to be
- *     lifted, at a risk that is told in words, or to be ended by another act
+ * The REST representation of a decision.
+ * @param rule the id of the matching rule
+ * @param wouldPromote the first candidate's name; null if there is none
+ * @param bytesAtRisk bytes of WAL that it is known to lack; null without a candidate
+ * @param loss a sentence on the possible data loss; null without a candidate
+ * @param lossExcluded whether acknowledged commits are proven safe; null without a candidate
+ * @param candidates in promotion order, blocked ones last
+ * @param vetoes the blocking guards, each with how to override it
+ * @param lifted the vetoes that the request overrides
+ * @param votes each instance's diagnosis
+ * @param obstacles the blockers, each with its override and risk or its remedy
  */
 public record DecisionItem(
     String rule,
@@ -64,7 +59,9 @@ public record DecisionItem(
     }
   }
 
-  /** What one observer makes of the cluster. */
+  /**
+ * One instance's diagnosis.
+ */
   public record VoteItem(String observer, Diagnosis.Kind diagnosis) {}
 
   public static DecisionItem of(Decision decision) {

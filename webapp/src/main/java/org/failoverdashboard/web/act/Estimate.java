@@ -7,23 +7,20 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a cluster would take no writes, from what was measured before.
- *
- * @param durationMs the median RTO of the cluster's incidents that are remembered; null when there
- *     is nothing to go by
- * @param reason what it is based on, or why there is none
+ * The expected write outage of a cluster, based on its past incidents.
+ * @param durationMs the median RTO of recent incidents; null without data
+ * @param reason the basis of the estimate, or why there is none
  */
 public record Estimate(@Nullable Long durationMs, String reason) {
 
   /**
-   * How long a person took to decide is no measure of it.
-   *
-   * @param failsOver without a person
-   * @param incidents of all clusters
-   */
+ * Estimates the outage, ignoring incidents that waited for an operator.
+ * @param failsOver whether the failover is automatic
+ * @param incidents of all clusters
+ */
   static Estimate of(String cluster, boolean failsOver, List<Incident> incidents) {
     if (!failsOver) {
-      return new Estimate(null, "nobody would be promoted without an operator");
+      return new Estimate(null, "no standby would be promoted without an operator");
     }
     List<Long> measured =
         incidents.stream()

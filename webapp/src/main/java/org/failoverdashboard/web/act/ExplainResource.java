@@ -30,23 +30,21 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.jspecify.annotations.Nullable;
 
-/** What would be done, asked before it happens. */
+/**
+ * REST resource that predicts the response to a primary or region failure.
+ */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
 @ApplicationScoped
 public class ExplainResource {
   /**
-   * What would be done about a cluster, as REST tells it.
-   *
-   * @param losesPrimary the primary is among what would be lost
-   * @param whyFirst why the first candidate goes before the next one, a sentence; null where there
-   *     is no other
-   * @param actsInMs after how many ms it would be failed over though it is refused now; null where
-   *     only a person ends that, or nothing forbids it
-   * @param writesWait why no write would be confirmed then for want of standbys, a clause; null
-   *     where enough are left, or nobody leads
-   */
+ * The REST representation of a predicted decision.
+ * @param losesPrimary whether the scenario includes the primary
+ * @param whyFirst why the first candidate ranks above the next; null if there is only one
+ * @param actsInMs the delay before the automatic failover; null if it is immediate or needs an operator
+ * @param writesWait a clause on why commits would block for lack of standbys; null if they would not
+ */
   public record ExplanationItem(
       String cluster,
       boolean losesPrimary,
@@ -69,17 +67,18 @@ public class ExplainResource {
   }
 
   /**
-   * What would be done if a whole region were lost now.
-   *
-   * @param clusters every cluster with a node there, by name
-   * @param program what of this program would be lost with it
-   */
+ * The predicted effect of a region failure.
+ * @param clusters every cluster with a node there, by name
+ * @param program the Failover Dashboard components in that region
+ */
   public record RegionExplanation(
       String region, List<ExplanationItem> clusters, PartsThere program) {}
 
   private static final int INCIDENTS = 200;
 
-  /** Each is a question about the whole fleet. */
+  /**
+ * Limited, because each region requires evaluating the whole fleet.
+ */
   private static final int REGIONS = 100;
 
   @Inject private Explanations explanations;
@@ -100,27 +99,27 @@ public class ExplainResource {
   @GET
   @Path("clusters/{name}/explain")
   @Operation(
-      summary = "What would be done if the primary were lost now",
+      summary = "Predict what happens if the primary fails now",
       description =
-          "The decision with its rule, the candidates in their order, votes, vetoes, bytes at risk"
-              + " and an estimated duration. It is the observer's who is asked: only the one that"
-              + " leads would act.")
-  @APIResponse(responseCode = "200", description = "The decision and all that leads to it")
+          "Returns the decision with its rule, ranked candidates, votes, vetoes, bytes"
++ " at risk and estimated duration, as seen by the responding instance. Only"
++ " the leader instance would act.")
+  @APIResponse(responseCode = "200", description = "The decision and its inputs")
   public ExplanationItem cluster(@PathParam("name") String name) {
     return inventory
         .cluster(name)
         .flatMap(cluster -> explanations.primaryLost(cluster.id()))
         .map(explanation -> item(explanation, incidents.recent(INCIDENTS)))
-        .orElseThrow(() -> new NotFoundException("No cluster called " + name + " is watched."));
+        .orElseThrow(() -> new NotFoundException("No cluster called " + name + " is monitored."));
   }
 
   @GET
   @Path("regions/{code}/explain")
   @Operation(
-      summary = "What would be done if every node of a region were lost now",
+      summary = "Predict what happens if a region fails now",
       description =
-          "Standbys that stand there are no candidates and no witnesses either. It also tells which"
-              + " parts of this program would be lost with it.")
+          "Standbys in that region count as neither candidates nor witnesses. Also"
++ " lists the Failover Dashboard components in the region.")
   @APIResponse(
       responseCode = "200",
       description = "The decision about each cluster with a node there")
@@ -141,14 +140,11 @@ public class ExplainResource {
   }
 
   /**
-   * What the loss of a region would mean.
-   *
-   * @param losing how many clusters would lose their primary
-   * @param replaced how many of these would get another one by themselves, or by whoever manages
-   *     them, and go on taking writes
-   * @param needSomebody the others, by name, and those whose primary stays and would confirm no
-   *     write for want of standbys
-   */
+ * The predicted impact of a region failure.
+ * @param losing how many clusters would lose their primary
+ * @param replaced how many of those would fail over automatically and accept writes
+ * @param needSomebody the names of the others, and of clusters whose commits would block
+ */
   public record RegionLoss(String region, long losing, long replaced, List<String> needSomebody) {
     public RegionLoss {
       needSomebody = List.copyOf(needSomebody);
@@ -173,14 +169,18 @@ public class ExplainResource {
     return !led || explanation.writesWait() != null;
   }
 
-  /** Patroni, repmgrd and the like replace a lost primary, unless Patroni is paused or silent. */
+  /**
+ * An external manager replaces a failed primary, unless Patroni is paused or unresponsive.
+ */
   private static boolean isManaged(Explanation explanation) {
     List<String> guards = explanation.decision().vetoes().stream().map(Veto::guard).toList();
     return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
         && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }
 
-  /** Regions whose loss would mean something. */
+  /**
+ * The regions whose failure would have an impact.
+ */
   public record RegionLosses(List<RegionLoss> items) {
     public RegionLosses {
       items = List.copyOf(items);
@@ -190,14 +190,14 @@ public class ExplainResource {
   @GET
   @Path("readiness/regions")
   @Operation(
-      summary = "What the loss of each region would mean now",
+      summary = "Summarize the impact of each region's failure",
       description =
-          "Of the hundred regions with the most primaries; those whose loss would need somebody for"
-              + " the most clusters first. Where only standbys stand that is so when commits wait"
-              + " for them.")
+          "Covers the 100 regions with the most primaries, sorted by the number of"
++ " clusters that would need an operator. That includes clusters that would"
++ " lose their synchronous standbys.")
   @APIResponse(
       responseCode = "200",
-      description = "A row a region in which a primary stands, or whose loss would need somebody")
+      description = "One row per region that has a primary or whose failure needs an operator")
   public RegionLosses regions() {
     Map<String, Long> primaries =
         inventory.clusters().stream()

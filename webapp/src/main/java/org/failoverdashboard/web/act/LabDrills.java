@@ -25,16 +25,18 @@ import org.failoverdashboard.web.act.ExplainResource.RegionLoss;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drills with a real fault: a lab's primary, or a whole region of it, is cut off for a while, and
- * what follows goes the way of every incident. The program is told of nothing; only the incident is
- * marked.
+ * Runs drills that inject a real fault into a lab primary or region. Detection and failover run as usual; the incident is only marked as a drill.
  */
 @ApplicationScoped
 public class LabDrills {
-  /** Long enough for the failover, and short enough for whoever waits for the rejoin. */
+  /**
+ * Long enough for a failover, and short enough to wait for the rejoin.
+ */
   private static final Duration LASTING = Duration.ofSeconds(30);
 
-  /** Whoever still answers is not failed over. */
+  /**
+ * Other faults leave the primary responsive and cause no failover.
+ */
   private static final Set<String> FAULTS = Set.of("outage", "silence");
 
   private Inventory inventory;
@@ -86,8 +88,8 @@ public class LabDrills {
     if (Boolean.TRUE.equals(form.dryRun()) || Boolean.TRUE.equals(form.failureDomain())) {
       throw new InvalidInputException(
           "fault",
-          "leaves the rules to decide about one region: send it without dry_run and failure_domain;"
-              + " what they would do is told by GET /api/v1/regions/"
+          "cannot be combined with dry_run or failure_domain; for a preview, use GET"
++ " /api/v1/regions/"
               + region
               + "/explain");
     }
@@ -98,11 +100,11 @@ public class LabDrills {
   private Optional<String> forbidden(String region, List<Explanation> touched) {
     RegionLoss loss = RegionLoss.of(region, touched);
     if (loss.losing() == 0) {
-      return Optional.of("No primary stands in " + region + " that could fail.");
+      return Optional.of("Region " + region + " has no primary to fail.");
     }
     if (!loss.needSomebody().isEmpty()) {
       return Optional.of(
-          "Without %s these would need somebody: %s. GET /api/v1/regions/%s/explain says why."
+          "If %s fails, these clusters need an operator: %s. See GET /api/v1/regions/%s/explain."
               .formatted(region, String.join(", ", loss.needSomebody()), region));
     }
     return touched.stream()
@@ -132,8 +134,8 @@ public class LabDrills {
     if (form.target() != null || form.override() != null || Requests.isDryRun(form)) {
       throw new InvalidInputException(
           "fault",
-          "leaves the rules to decide: send it without target, override and dry_run; what they"
-              + " would do is told by GET /api/v1/clusters/"
+          "cannot be combined with target, override or dry_run; for a preview, use GET"
++ " /api/v1/clusters/"
               + of.name()
               + "/explain");
     }
@@ -159,10 +161,9 @@ public class LabDrills {
         .allMatch(node -> simulations.isLab(of.name(), node.name()))) {
       throw new InvalidInputException(
           "fault",
-          "can be had only in a lab, and "
+          "is available only in a lab, and "
               + of.name()
-              + " is none; without it a drill is a"
-              + " switchover there and back");
+              + " is not a lab cluster; omit it to run a switchover and a switchback");
     }
   }
 
@@ -177,13 +178,13 @@ public class LabDrills {
     return foreseen != null && foreseen.outcome() == Outcome.FAIL_OVER
         ? Optional.empty()
         : Optional.of(
-            "Nobody would take over: "
-                + (foreseen == null ? of.name() + " is not watched yet" : foreseen.reason()));
+            "No standby would be promoted: "
+                + (foreseen == null ? of.name() + " is not monitored yet" : foreseen.reason()));
   }
 
   private Optional<String> busy(Cluster of) {
     return simulations.running().stream().anyMatch(it -> happensIn(of, it))
-        ? Optional.of("Something is simulated in " + of.name() + " already; stop it first.")
+        ? Optional.of("A simulation is running in " + of.name() + " already; stop it first.")
         : Optional.empty();
   }
 

@@ -24,17 +24,23 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.postgres.SynchronousCommits;
 import org.failoverdashboard.web.access.Caller;
 
-/** Has commits wait for a standby, on clusters on which this program acts. */
+/**
+ * REST resource that enables synchronous replication on a cluster, or restores the previous settings.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
 @ApplicationScoped
 public class LoseNothingResource {
-  /** What all servers have now. */
+  /**
+ * The setting now in effect on all servers.
+ */
   public record Waiting(String synchronousStandbyNames) {}
 
-  /** Empty where there was nothing to give back. */
+  /**
+ * The restored settings; empty if there were none.
+ */
   public record GivenBack(List<String> changes) {}
 
   @Inject private SynchronousCommits commits;
@@ -45,14 +51,13 @@ public class LoseNothingResource {
   @POST
   @Path("clusters/{name}/lose-nothing")
   @Operation(
-      summary = "Have commits wait for a standby, whichever server is the primary",
+      summary = "Enable synchronous replication on every node",
       description =
-          "Gives each standby its node's name as application_name, and every server the same"
-              + " synchronous_standby_names, the primary last; no failover may lose anything then."
-              + " Refused where somebody chose another one"
-              + " already, and where fewer than two standbys stream from the primary. Done again it"
-              + " brings the list in line with the nodes of today.")
-  @APIResponse(responseCode = "200", description = "What the servers have now")
+          "Sets each standby's application_name to its node name and the same"
++ " synchronous_standby_names on every server, primary last. The policy then"
++ " allows no data loss. Refused if a custom list exists or fewer than two"
++ " standbys stream from the primary. Repeat it after adding or deleting nodes.")
+  @APIResponse(responseCode = "200", description = "The setting now in effect")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Waiting introduce(@PathParam("name") String name) throws InterruptedException {
     Cluster cluster =
@@ -64,11 +69,11 @@ public class LoseNothingResource {
             .now(cluster.id())
             .orElseThrow(() ->
                 new InventoryConflictException(
-                    "", "Its servers were not asked yet. Try again in a minute."));
+                    "", "The readiness checks have not run yet. Try again in a minute."));
     readiness.forbidding(severity -> severity == Severity.FORBIDS_BOTH).stream()
         .findFirst()
         .map(Finding::consequence)
-        .or(() -> inventory.patroni(cluster.id()).map(it -> "Patroni keeps its settings."))
+        .or(() -> inventory.patroni(cluster.id()).map(it -> "Patroni manages the settings of this cluster. Enable synchronous mode in Patroni."))
         .ifPresent(reason -> {
           throw new InventoryConflictException("", reason);
         });
@@ -78,14 +83,14 @@ public class LoseNothingResource {
   @DELETE
   @Path("clusters/{name}/lose-nothing")
   @Operation(
-      summary = "Give back what was there before commits waited for a standby",
+      summary = "Restore the settings from before synchronous replication was enabled",
       description =
-          "Gives synchronous_standby_names and synchronous_commit on every server, and the policy's"
-              + " max_loss_bytes, the values that they had before that order. What somebody changed"
-              + " since stays. Without such an order, or done again, it changes nothing.")
+          "Restores synchronous_standby_names and synchronous_commit on every server,"
++ " and max_loss_bytes in the policy. Values changed since then are kept."
++ " Idempotent.")
   @APIResponse(
       responseCode = "200",
-      description = "What was changed, and what stays, a sentence each")
+      description = "One sentence per restored or kept setting")
   @APIResponse(responseCode = "404", ref = "Problem")
   public GivenBack withdraw(@PathParam("name") String name) {
     return new GivenBack(commits.withdraw(name, caller.actor()));

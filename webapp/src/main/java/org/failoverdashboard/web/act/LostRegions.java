@@ -28,18 +28,22 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds among incidents the primaries that one region, or failure domain, lost together, and tells
- * of them as of a move that nobody ordered. Nothing is stored of it: whoever led, and whether the
- * control database was there, the incidents are recorded in the end.
+ * Detects region failures by grouping incidents whose primaries failed together in one failure domain. The result is derived and not stored, because incidents are recorded even across leader changes and control database outages.
  */
 final class LostRegions {
-  /** What was lost so shortly after another one went with it, as the storm brake counts. */
+  /**
+ * Failures this close together belong to one group, as for the circuit breaker.
+ */
   static final Duration TOGETHER = Duration.ofSeconds(10);
 
-  /** One alone has a report of its own. */
+  /**
+ * A single failure is covered by its incident report.
+ */
   private static final int SEVERAL = 2;
 
-  /** For so long a suspicion waits for its proof, or for its turn. */
+  /**
+ * How long a suspicion may wait for confirmation or in the failover queue.
+ */
   private static final Duration PROVED_WITHIN = Duration.ofMinutes(1);
 
   private static final Actor RULES = Actor.rule("primary-dead");
@@ -48,8 +52,8 @@ final class LostRegions {
   private final Map<String, String> standing = new HashMap<>();
 
   /**
-   * @param clusters tell where a primary stood whose incident does not
-   */
+ * @param clusters supply the primary's region for incidents that did not record it
+ */
   LostRegions(Collection<Region> regions, Collection<Cluster> clusters) {
     failureDomains = regions.stream().collect(toMap(Region::code, Region::failureDomain));
     for (Cluster cluster : clusters) {
@@ -62,10 +66,9 @@ final class LostRegions {
   private record Lost(Incident incident, String region) {}
 
   /**
-   * What was lost together.
-   *
-   * @param incidents all that tell of it: without the control database each observer tells its own
-   */
+ * One region failure.
+ * @param incidents all related incidents; without the control database each instance records its own
+ */
   record Loss(RegionMove move, List<Incident> incidents) {
     Loss {
       incidents = List.copyOf(incidents);
@@ -95,7 +98,9 @@ final class LostRegions {
     return losses;
   }
 
-  /** Also on purpose: a drill by a fault begins as every loss does, one by an order with that. */
+  /**
+ * Returns whether the primary failed, which includes drills with an injected fault.
+ */
   static boolean wasLost(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
@@ -179,7 +184,9 @@ final class LostRegions {
         incidents);
   }
 
-  /** Of two that tell of one cluster: the later one, unless only the other saw its replacement. */
+  /**
+ * Picks the later of a cluster's two incidents, unless only the earlier one saw the promotion.
+ */
   private static Incident knowing(Incident before, Incident later) {
     boolean sameLoss = Objects.equals(before.oldPrimary(), later.oldPrimary());
     return sameLoss && writable(before) != null && writable(later) == null ? before : later;
@@ -187,7 +194,7 @@ final class LostRegions {
 
   private static Member member(Incident incident, Instant now) {
     State state = state(incident, now);
-    // Who was promoted by others than this program is not told.
+    // The incident does not name an externally promoted node.
     String unreplaced = state == State.CAME_BACK ? null : incident.oldPrimary();
     return new Member(
         incident.cluster(),
@@ -203,7 +210,9 @@ final class LostRegions {
         state == State.MOVED);
   }
 
-  /** Whoever writes again is served, also while its standbys still follow. */
+  /**
+ * A cluster counts as moved once it accepts writes.
+ */
   private static State state(Incident incident, Instant now) {
     if (writable(incident) != null) {
       return State.MOVED;
@@ -217,15 +226,16 @@ final class LostRegions {
     };
   }
 
-  /** As after a cool-down: nobody is needed for it. */
+  /**
+ * Returns whether the failover is only delayed, as by a cool-down.
+ */
   private static boolean actsByItself(Incident incident, Instant now) {
     return incident.actsAt() != null && now.isBefore(incident.actsAt().plus(PROVED_WITHIN));
   }
 
   /**
-   * Where nobody is left to prove the loss or to take over, it stays a suspicion, and nothing is
-   * done.
-   */
+ * Without a witness or candidate, the incident stays a suspicion.
+ */
   private static State running(Incident incident, Instant now) {
     if (phase(incident, IncidentPhase.CONFIRMED).isPresent()) {
       return State.MOVING;
@@ -242,7 +252,9 @@ final class LostRegions {
     };
   }
 
-  /** What is told of it later, as that it was deleted, makes no loss longer. */
+  /**
+ * Later events, such as deleting the cluster, do not extend the failure.
+ */
   private static Instant leftAt(Incident incident) {
     Instant latest = incident.startedAt().plus(PROVED_WITHIN);
     return phase(incident, IncidentPhase.BLOCKED)
@@ -252,7 +264,9 @@ final class LostRegions {
         .orElse(latest);
   }
 
-  /** What says most of it: the first write, or else what happened last. */
+  /**
+ * Returns the reason of the first write, or else of the latest phase.
+ */
   private static @Nullable String said(Incident incident, State state) {
     Incident.Phase writable = writable(incident);
     if (writable != null) {
@@ -262,9 +276,9 @@ final class LostRegions {
       return null;
     }
     Incident.Phase last = incident.phases().getLast();
-    // Its first sign is no reason: it was told before anybody could have proved anything.
+    // The first symptom does not explain why no failover followed.
     return state == State.LEFT && last.phase() == IncidentPhase.SUSPECTED
-        ? "nobody was promoted, since nothing proved its loss; its first sign: " + last.reason()
+        ? "no standby was promoted because the failure was not confirmed; first symptom: " + last.reason()
         : last.reason();
   }
 

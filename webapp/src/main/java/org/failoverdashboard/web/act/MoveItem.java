@@ -19,13 +19,12 @@ import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A region that is emptied, brought home, or was lost, with what its clusters went through.
- *
- * @param moved how many have arrived
- * @param left how many stay where they are, each with the reason
- * @param longestMs the longest time a cluster took no writes, in ms; null before the first
- * @param lastWritableMs from the order to the last cluster's first write, in ms; null before one
- * @param outages of each cluster that was moved or lost, in the order of the move
+ * The report of a region evacuation, failback or failure, with each cluster's outage.
+ * @param moved how many clusters were moved
+ * @param left how many were not
+ * @param longestMs the longest write outage; null before the first
+ * @param lastWritableMs from the request to the last cluster's first write; null before any
+ * @param outages one per moved or failed cluster, in move order
  */
 public record MoveItem(
     RegionMove move,
@@ -35,14 +34,12 @@ public record MoveItem(
     @Nullable Long lastWritableMs,
     List<Outage> outages) {
   /**
-   * What a cluster went through, in all tries together.
-   *
-   * @param rtoMs how long it took no writes at the longest, in ms, also where its switchover was
-   *     undone; null before its first write, but so far where it was lost with its region
-   * @param rpoBytes how many bytes of WAL may be lost; null before a promotion
-   * @param lossExcluded whether it was proved that nothing acknowledged was lost; null as above
-   * @param writableAt when it took writes again after the longest outage; null before
-   */
+ * One cluster's outage over all attempts.
+ * @param rtoMs the longest write outage, including rolled-back switchovers; before the first write it is null, or the time so far in a region failure
+ * @param rpoBytes bytes of WAL that may be lost; null before a promotion
+ * @param lossExcluded whether acknowledged commits are proven safe; null before a promotion
+ * @param writableAt the end of the longest outage; null until then
+ */
   public record Outage(
       String cluster,
       @Nullable Long rtoMs,
@@ -70,9 +67,8 @@ public record MoveItem(
     }
 
     /**
-     * Of a cluster that was lost with its region, and that may still be out. Where this program
-     * promoted nobody, others may have: what that lost is unknown.
-     */
+ * Returns the possibly ongoing outage in a region failure. The loss of an external promotion is unknown.
+ */
     static Outage of(Incident incident, Instant now) {
       Outage told = of(incident);
       if (told.writableAt() != null || incident.state() == Incident.State.CLOSED) {
@@ -110,7 +106,9 @@ public record MoveItem(
       return lossExcluded == null ? later.lossExcluded : lossExcluded;
     }
 
-    /** Somebody was promoted, and nobody lived to tell what that lost. */
+    /**
+ * Returns whether a promotion happened without a recorded loss assessment.
+ */
     private boolean isUnjudged() {
       return writableAt != null && lossExcluded == null;
     }
@@ -156,7 +154,9 @@ public record MoveItem(
         tries.stream().flatMap(those -> together(those, outage).stream()).toList());
   }
 
-  /** While one has the writers away nobody knows for how long: not as long as another had. */
+  /**
+ * Merges the attempts. The duration is unknown while one of them still blocks writes.
+ */
   private static Optional<Outage> together(
       List<Incident> tries, Function<Incident, Outage> outage) {
     boolean away = tries.stream().anyMatch(MoveItem::hasWritersAway);

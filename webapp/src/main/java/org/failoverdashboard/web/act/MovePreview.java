@@ -13,12 +13,11 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What emptying a region, or bringing it home, would lead to.
- *
- * @param clusters each that would be moved, and each that cannot be
- * @param arriving how many primaries each region would have more than before
- * @param withoutStandby clusters that would have no other node outside the closed regions
- * @param writesWait clusters whose commits would wait for more standbys than are outside then
+ * The dry-run result of a region evacuation or failback.
+ * @param clusters every affected cluster, movable or not
+ * @param arriving how many primaries each region would gain
+ * @param withoutStandby clusters left without a standby outside the closed regions
+ * @param writesWait clusters left with too few synchronous standbys outside them
  */
 public record MovePreview(
     List<Item> clusters,
@@ -82,7 +81,9 @@ public record MovePreview(
         one.blockedBy());
   }
 
-  /** A drill may be a switchover, or a fault that somebody caused. */
+  /**
+ * Returns whether the incident is a switchover, including a drill without a fault.
+ */
   static boolean isPlanned(Incident incident) {
     return incident.kind() == Incident.Kind.SWITCHOVER
         || incident.kind() == Incident.Kind.DRILL && !LostRegions.wasLost(incident);

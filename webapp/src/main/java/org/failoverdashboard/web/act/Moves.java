@@ -20,10 +20,14 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 
-/** What was moved out of regions and back: by order, or because they were lost. */
+/**
+ * Looks up region evacuations, failbacks and failures.
+ */
 @ApplicationScoped
 public class Moves {
-  /** An incident has its id from the moment in which it was told, which may be a while later. */
+  /**
+ * An incident's id carries the time it was recorded, which can be this long after it began.
+ */
   private static final Duration TOLD_WITHIN = Duration.ofMinutes(15);
 
   private MoveService moving;
@@ -44,10 +48,9 @@ public class Moves {
   }
 
   /**
-   * The newest first.
-   *
-   * @param kind as it was asked for; null for all that were ordered
-   */
+ * Lists moves, newest first.
+ * @param kind the filter; null for all evacuations and failbacks
+ */
   List<RegionMove> newest(@Nullable String kind) {
     return switch (kind) {
       case null -> moving.moves();
@@ -65,8 +68,8 @@ public class Moves {
   }
 
   /**
-   * @param id of an order, or of any incident of a loss
-   */
+ * @param id of an evacuation or failback, or of any incident of a region failure
+ */
   Optional<MoveItem> find(UUID id) {
     return moving
         .move(id)

@@ -32,7 +32,9 @@ import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Regions are emptied by one order, and brought home by another; a drill does both. */
+/**
+ * REST resource for region evacuation, failback and drills.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -40,24 +42,21 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class MovesResource {
   /**
-   * An order to empty a region or to bring it home, as people send it. Null means left out.
-   *
-   * @param reason required: why
-   * @param dryRun true: only tell what would be done; by default false
-   * @param failureDomain true: every region of the same failure domain is meant; by default false
-   */
+ * The request body of an evacuation or failback.
+ * @param reason required
+ * @param dryRun only preview the result; default false
+ * @param failureDomain include every region of the same failure domain; default false
+ */
   public record MoveForm(
       @Nullable String reason, @Nullable Boolean dryRun, @Nullable Boolean failureDomain) {}
 
   /**
-   * An order to practise the emptying of a region. Null means left out.
-   *
-   * @param reason required: why
-   * @param dryRun as in {@link MoveForm}
-   * @param failureDomain likewise
-   * @param fault in a lab only: {@code outage} or {@code silence}, what every server there shall
-   *     suffer; left out, the region is emptied and brought home
-   */
+ * The request body of a region drill.
+ * @param reason required
+ * @param dryRun as in {@link MoveForm}
+ * @param failureDomain as in {@link MoveForm}
+ * @param fault in a lab, {@code outage} or {@code silence} to inject; by default the region is evacuated and failed back
+ */
   public record DrillForm(
       @Nullable String reason,
       @Nullable Boolean dryRun,
@@ -85,17 +84,17 @@ public class MovesResource {
   @POST
   @Path("regions/{code}/evacuate")
   @Operation(
-      summary = "Empty a region: every primary there is switched over to the best place elsewhere",
+      summary = "Evacuate a region: switch every primary over to another region",
       description =
-          "A few at a time, by the observer that leads. The region is closed from then on: nothing"
-              + " is promoted into it until it is brought home. With dry_run it is only told what"
-              + " would become of each cluster, and which cannot move.")
+          "The leader instance moves a few clusters at a time. The region is closed to"
++ " promotions until failback. With dry_run, returns the expected result for"
++ " each cluster.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: what would become of each cluster")
+      description = "Dry run: the expected result for each cluster")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response evacuate(
       @PathParam("code") String code,
@@ -107,15 +106,16 @@ public class MovesResource {
   @POST
   @Path("regions/{code}/return")
   @Operation(
-      summary = "Bring a region home: what was moved out of it is moved back, and only that",
+      summary = "Fail back to a region: return the primaries that were moved out of it",
       description =
-          "Each cluster as soon as its old primary has caught up. The region is open from then on.")
+          "Reopens the region. Each cluster is switched back once its former primary"
++ " has caught up.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: what would become of each cluster")
+      description = "Dry run: the expected result for each cluster")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response bringHome(
       @PathParam("code") String code,
@@ -127,17 +127,17 @@ public class MovesResource {
   @POST
   @Path("regions/{code}/drill")
   @Operation(
-      summary = "Practise it: a region is emptied, and brought home once all have left",
+      summary = "Run a region drill: evacuate, then fail back",
       description =
-          "Only clusters whose policy allows drills take part. In a lab, fault names what every"
-              + " server there shall suffer for real for half a minute instead, outage or silence,"
-              + " and the answer is the simulation; then no Idempotency-Key is taken.")
+          "Includes only clusters whose policy allows drills. In a lab, fault (outage"
++ " or silence) instead injects a real fault into the region's servers for 30"
++ " seconds and returns the simulation; Idempotency-Key is then not supported.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: what would become of each cluster")
+      description = "Dry run: the expected result for each cluster")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("code") String code,
@@ -180,17 +180,17 @@ public class MovesResource {
   @GET
   @Path("moves")
   @Operation(
-      summary = "Regions that are or were emptied and brought home, or that were lost",
+      summary = "List region evacuations, failbacks and failures",
       description =
-          "A loss is what one region, or failure domain, lost together: the primaries of two"
-              + " clusters at least, within ten seconds of one another.")
+          "A region failure (LOSS) means that at least two primaries in one region or"
++ " failure domain failed within ten seconds of each other.")
   @APIResponse(
       responseCode = "200",
       description =
-          "The newest first: a hundred orders at most, or the losses among the newest 200"
-              + " incidents")
+          "Newest first: up to 100 evacuations and failbacks, or the region failures"
++ " among recent incidents")
   public Page moves(
-      @Parameter(description = "EVACUATE, RETURN or LOSS; all orders, and no loss, without it")
+      @Parameter(description = "EVACUATE, RETURN or LOSS; by default EVACUATE and RETURN")
           @QueryParam("kind")
           @Nullable String kind) {
     return new Page(moves.newest(kind));
@@ -199,10 +199,10 @@ public class MovesResource {
   @GET
   @Path("moves/{id}")
   @Operation(
-      summary = "How far it is, and what each cluster went through",
+      summary = "Get the progress or report of a region move",
       description =
-          "When it has ended, this is the report: who ordered it, or the first sign of a loss, RTO"
-              + " and RPO of each cluster, and why one was left behind.")
+          "Includes the requester or first symptom, each cluster's RTO and RPO, and why"
++ " any cluster was not moved.")
   @APIResponse(responseCode = "200", description = "The move with its clusters")
   public MoveItem move(@PathParam("id") String id) {
     return item(uuid(id));
@@ -210,8 +210,8 @@ public class MovesResource {
 
   @POST
   @Path("moves/{id}/hold")
-  @Operation(summary = "Begin nothing more of it; what has begun is ended")
-  @APIResponse(responseCode = "200", description = "The move, held")
+  @Operation(summary = "Pause a region move; running switchovers finish")
+  @APIResponse(responseCode = "200", description = "The paused move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public MoveItem hold(@PathParam("id") String id) {
     moving.hold(uuid(id), true, caller.actor());
@@ -220,8 +220,8 @@ public class MovesResource {
 
   @POST
   @Path("moves/{id}/go-on")
-  @Operation(summary = "Go on with a move that is held")
-  @APIResponse(responseCode = "200", description = "The move, going on")
+  @Operation(summary = "Resume a paused region move")
+  @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public MoveItem goOn(@PathParam("id") String id) {
     moving.hold(uuid(id), false, caller.actor());
@@ -231,9 +231,10 @@ public class MovesResource {
   @POST
   @Path("moves/{id}/end")
   @Operation(
-      summary = "End a move that is held, though clusters of it still wait",
+      summary = "End a paused region move early",
       description =
-          "They stay where they are. It is refused while one is on its way; try-again goes on.")
+          "Waiting clusters stay where they are. Refused while a switchover is running."
++ " Use try-again to continue later.")
   @APIResponse(responseCode = "200", description = "The move, ended")
   @APIResponse(responseCode = "409", ref = "Problem")
   public MoveItem end(@PathParam("id") String id) {
@@ -243,8 +244,8 @@ public class MovesResource {
 
   @POST
   @Path("moves/{id}/try-again")
-  @Operation(summary = "Move again what was left behind or has come back")
-  @APIResponse(responseCode = "200", description = "The move, going on")
+  @Operation(summary = "Retry the clusters that were not moved or have moved back")
+  @APIResponse(responseCode = "200", description = "The resumed move")
   @APIResponse(responseCode = "409", ref = "Problem")
   public MoveItem tryAgain(@PathParam("id") String id) {
     moving.tryAgain(uuid(id), caller.actor());

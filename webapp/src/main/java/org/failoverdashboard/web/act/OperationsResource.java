@@ -21,8 +21,7 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
 
 /**
- * What people ordered, who and why, and what came of it. Rooted so that other resources may add to
- * operations.
+ * REST resource for reading operations and their results. Its path is the root, so that other resources can add paths below operations.
  */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
@@ -34,8 +33,8 @@ public class OperationsResource {
 
   @GET
   @Path("operations")
-  @org.eclipse.microprofile.openapi.annotations.Operation(summary = "All orders, newest first")
-  @APIResponse(responseCode = "200", description = "A page of orders with their states and steps")
+  @org.eclipse.microprofile.openapi.annotations.Operation(summary = "List operations, newest first")
+  @APIResponse(responseCode = "200", description = "A page of operations with their states and steps")
   public Page<Operation> operations(@BeanParam PageQuery page) {
     Visible visible = caller.visible();
     return page.by(
@@ -51,8 +50,8 @@ public class OperationsResource {
   @GET
   @Path("operations/{id}")
   @org.eclipse.microprofile.openapi.annotations.Operation(
-      summary = "One order: its state, its steps, who ordered it, why, and what was decided")
-  @APIResponse(responseCode = "200", description = "The order as it stands now")
+      summary = "Get an operation with its state, steps, requester, reason and decision")
+  @APIResponse(responseCode = "200", description = "The operation's current state")
   public Operation operation(@PathParam("id") String id) {
     return ordering
         .operation(PathIds.uuid("id", "an operation's", id))

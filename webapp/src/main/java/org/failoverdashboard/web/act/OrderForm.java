@@ -4,14 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order as people send it. Null means left out.
- *
- * @param target the standby to promote; left out, the best one
- * @param reason required: why
- * @param dryRun true: only tell what would be decided; by default false
- * @param override what is lifted of that which may forbid it, each named: {@code cool-down}
- * @param fault of a drill in a lab only: {@code outage} or {@code silence}, what the primary shall
- *     suffer; left out, a drill is a switchover there and back
+ * The request body of a cluster operation.
+ * @param target the standby to promote; by default the best one
+ * @param reason required
+ * @param dryRun only return the decision; default false
+ * @param override the ids of guards to override, such as {@code cool-down}
+ * @param fault for a lab drill, {@code outage} or {@code silence} to inject; by default a drill is a switchover and a switchback
  */
 public record OrderForm(
     @Nullable String target,

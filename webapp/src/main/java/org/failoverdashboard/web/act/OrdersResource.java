@@ -30,7 +30,9 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.live.status.SimulationItem;
 import org.jspecify.annotations.Nullable;
 
-/** Orders: recorded by whichever observer is asked, carried out by the one that leads. */
+/**
+ * REST resource for requesting cluster operations. Any instance records them, and the leader instance executes them.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -38,15 +40,15 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class OrdersResource {
   /**
-   * An order and what came of it, as REST tells it.
-   *
-   * @param link where it is told how it goes on
-   */
+ * An accepted operation.
+ * @param link its status URL
+ */
   public record OperationItem(URI link, org.failoverdashboard.failover.api.Operation operation) {}
 
   private static final String KEY = "Idempotency-Key";
   private static final String KEY_MEANS =
-      "Any text, up to 200 characters: the same key with the same order is the same order";
+      "Up to 200 characters. Repeating a request with the same key does not create a"
++ " second operation";
 
   @Inject private OrderService ordering;
   @Inject private LabDrills labDrills;
@@ -58,17 +60,17 @@ public class OrdersResource {
   @POST
   @Path("clusters/{name}/switchover")
   @Operation(
-      summary = "Make a standby the primary in place of one that does well; nothing is lost",
+      summary = "Switch over from a healthy primary to a standby, without data loss",
       description =
-          "The target is a node, or, where Patroni decides, the standby cluster to which the writes"
-              + " go. With dry_run it is only told what would be decided. Otherwise the order is"
-              + " recorded and carried out by the observer that leads, within a minute or not at all.")
+          "The target is a node or, with Patroni, a standby cluster. With dry_run, only"
++ " the decision is returned. Otherwise the leader instance starts the"
++ " operation within a minute, or it expires.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: the decision and all that leads to it")
+      description = "Dry run: the decision and its inputs")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response switchover(
       @PathParam("name") String name,
@@ -80,19 +82,19 @@ public class OrdersResource {
   @POST
   @Path("clusters/{name}/failover")
   @Operation(
-      summary = "Replace a primary that is gone, where the rules alone do not",
+      summary = "Fail over manually from a failed primary",
       description =
-          "What forbids it and is to be lifted is named in override, each by its id: cool-down,"
-              + " loss-not-allowed, ... A dry run shows the vetoes and the bytes at risk. A primary"
-              + " that takes writes is not failed over: order a switchover. Where the policy asks for a"
-              + " second person and data can be lost, the order is AWAITS_APPROVAL until another"
-              + " person approves it: POST /operations/{id}/approve.")
+          "List the guards to override by id, such as cool-down or loss-not-allowed. A"
++ " dry run shows the vetoes and the bytes at risk. If the primary accepts"
++ " writes, use a switchover instead. If data may be lost and the policy"
++ " requires approval, the operation stays in AWAITS_APPROVAL until another"
++ " user calls POST /operations/{id}/approve.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: the decision and all that leads to it")
+      description = "Dry run: the decision and its inputs")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response failover(
       @PathParam("name") String name,
@@ -104,19 +106,19 @@ public class OrdersResource {
   @POST
   @Path("clusters/{name}/drill")
   @Operation(
-      summary = "See whether it works: a switchover there and, once the old primary streams, back",
+      summary = "Run a drill: switch over, then switch back once the former primary streams",
       description =
-          "Only where the policy allows drills. Its incidents are marked as drills and have RTO and"
-              + " RPO as any other. It is not sent back when the old primary rejoins later than ten"
-              + " minutes after, or something else was ordered meanwhile. In a lab, fault names"
-              + " what the primary shall suffer for real for half a minute instead, outage or"
-              + " silence, and the answer is the simulation; then no Idempotency-Key is taken.")
+          "The policy must allow drills. The incidents are marked as drills and report"
++ " RTO and RPO. The switchback is skipped if the rejoin takes over ten minutes"
++ " or another operation is requested. In a lab, fault (outage or silence)"
++ " instead injects a real fault into the primary for 30 seconds and returns"
++ " the simulation; Idempotency-Key is then not supported.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: the decision and all that leads to it")
+      description = "Dry run: the decision and its inputs")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("name") String name,
@@ -130,18 +132,17 @@ public class OrdersResource {
   @POST
   @Path("clusters/{name}/adopt")
   @Operation(
-      summary = "Say which node is the primary, where the records and the servers differ",
+      summary = "Adopt a node as the primary when the records and the servers disagree",
       description =
-          "The node that target names is published as the primary if it takes writes, and whoever"
-              + " takes writes beside it is fenced: whose rows count is for you. A dry run tells"
-              + " what would be on one side only. With the published primary as target it stays,"
-              + " and the other one is fenced.")
+          "Publishes the target as the primary if it accepts writes, and fences every"
++ " other writable node. A dry run shows the data that exists on only one side."
++ " The target may be the current primary.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: the decision and all that leads to it")
+      description = "Dry run: the decision and its inputs")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response adopt(
       @PathParam("name") String name,
@@ -153,17 +154,17 @@ public class OrdersResource {
   @POST
   @Path("clusters/{name}/commit-alone")
   @Operation(
-      summary = "Let commits go on without a standby, where those that they wait for are gone",
+      summary = "Let the primary commit without its unavailable synchronous standbys",
       description =
-          "The primary confirms what it alone holds, also to whoever waits already: that is lost if it"
-              + " dies before a standby streams again. For whom it waited before is told by the event"
-              + " cluster.commits_alone; set synchronous_standby_names to that when they are back.")
+          "Releases waiting and new commits. They are lost if the primary fails before"
++ " a standby streams again. The event cluster.commits_alone records the"
++ " previous synchronous_standby_names; restore it when the standbys return.")
   @APIResponse(
       responseCode = "200",
-      description = "Of a dry run: the decision and all that leads to it")
+      description = "Dry run: the decision and its inputs")
   @APIResponse(
       responseCode = "202",
-      description = "Ordered; Location says where it is told how it goes on")
+      description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response commitAlone(
       @PathParam("name") String name,
@@ -178,7 +179,9 @@ public class OrdersResource {
         .build();
   }
 
-  /** Of another cluster nobody learns here what they may not act on. */
+  /**
+ * Does not reveal the existence of a target cluster that the caller cannot operate.
+ */
   private void requireTarget(String name, @Nullable String target) {
     Cluster cluster = inventory.cluster(name).orElse(null);
     if (cluster != null

@@ -5,13 +5,12 @@ import java.util.Optional;
 import org.failoverdashboard.failover.api.RunningObserver;
 
 /**
- * What of this program stands in a region, as far as its settings say so.
- *
- * @param observers those that run there
- * @param observersElsewhere how many run in another region
- * @param observersUnplaced how many run of which nobody said where: they may stand there too
- * @param controlDatabase whether it stands there, by {@code FAILOVER_DB_REGION}
- * @param redis whether it stands there, by {@code FAILOVER_REDIS_REGION}
+ * The Failover Dashboard components that are configured to be in a region.
+ * @param observers the instances in the region
+ * @param observersElsewhere how many run in other regions
+ * @param observersUnplaced how many have no configured region
+ * @param controlDatabase according to {@code FAILOVER_DB_REGION}
+ * @param redis according to {@code FAILOVER_REDIS_REGION}
  */
 public record PartsThere(
     List<ObserverThere> observers,
@@ -21,8 +20,9 @@ public record PartsThere(
     boolean redis) {
 
   /**
-   * @param leads whether it is the one that acts
-   */
+ * An instance in the region.
+ * @param leads whether it is the leader instance
+ */
   public record ObserverThere(String name, boolean leads) {}
 
   public PartsThere {
@@ -30,9 +30,9 @@ public record PartsThere(
   }
 
   /**
-   * @param controlRegion where the control database stands, if that was said
-   * @param redisRegion so of Redis
-   */
+ * @param controlRegion the region of the control database, if configured
+ * @param redisRegion the region of Redis, if configured
+ */
   static PartsThere of(
       String region,
       List<RunningObserver> all,

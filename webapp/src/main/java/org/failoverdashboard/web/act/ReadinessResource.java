@@ -24,7 +24,9 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the program could act now, as it tries all the time. */
+/**
+ * REST resource for the failover readiness of clusters.
+ */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
@@ -35,14 +37,14 @@ public class ReadinessResource {
   @Inject private Caller caller;
 
   /**
-   * Of one cluster.
-   *
-   * @param ready a lost primary would be replaced by itself now; null until its servers were asked
-   * @param needsSomebody somebody has to see to a finding before the program could do all that it
-   *     may have to
-   * @param watchedOnly nothing may be changed on its servers: it is shown, and never acted on
-   * @param findings the worst first
-   */
+ * The readiness of one cluster.
+ * @param ready whether a primary failure would be handled automatically; false while the primary is unavailable, and otherwise null before the first check
+ * @param needsSomebody whether an operator must act
+ * @param watchedOnly whether the cluster is only monitored
+ * @param findings most severe first
+ * @param verdict the overall state, from which the flags are derived
+ * @param explanation the predicted decision behind the verdict; null in lists and while there is no working primary
+ */
   public record ReadinessItem(
       String cluster,
       @Nullable Boolean ready,
@@ -64,18 +66,17 @@ public class ReadinessResource {
   }
 
   /**
-   * Of all clusters.
-   *
-   * @param sentence the figures in words
-   * @param items those with the most urgent finding first
-   */
+ * The readiness of all clusters.
+ * @param sentence a summary of the counts
+ * @param items most urgent first
+ */
   public record FleetReadiness(
       String sentence, int clusters, long ready, long needSomebody, List<ReadinessItem> items) {
     static FleetReadiness of(List<ReadinessItem> items) {
       long ready = items.stream().filter(item -> Boolean.TRUE.equals(item.ready())).count();
       long needSomebody = items.stream().filter(ReadinessItem::needsSomebody).count();
       String sentence =
-          "%d of %d clusters could be failed over now; %d need%s you"
+          "%d of %d clusters are ready for failover; %d need%s attention"
               .formatted(ready, items.size(), needSomebody, needSomebody == 1 ? "s" : "");
       return new FleetReadiness(sentence, items.size(), ready, needSomebody, items);
     }
@@ -84,12 +85,13 @@ public class ReadinessResource {
   @GET
   @Path("clusters/{name}/readiness")
   @Operation(
-      summary = "Whether a failover and a switchover would work now, and what stands in their way",
+      summary = "Get a cluster's failover verdict and readiness findings",
       description =
-          "Found by signing in to every server afresh, about every half minute and with now=true at"
-              + " once, without changing anything. Each finding says what would happen, what to do, and the statement to run on"
-              + " which node. The checks are listed in docs/readiness.md.")
-  @APIResponse(responseCode = "200", description = "What was found, the worst first")
+          "The verdict always reflects the current state. The checks use a new"
++ " connection to every server, about every 30 seconds or at once with"
++ " now=true. Each finding has the impact, the fix and the SQL to run. The"
++ " checks are listed in docs/readiness.md.")
+  @APIResponse(responseCode = "200", description = "The verdict and the findings, most severe first")
   public ReadinessItem cluster(
       @PathParam("name") String name, @QueryParam("now") @DefaultValue("false") boolean now)
       throws InterruptedException {
@@ -103,9 +105,9 @@ public class ReadinessResource {
   @GET
   @Path("readiness")
   @Operation(
-      summary = "How many clusters could be failed over now, and which need somebody",
-      description = "The same of every cluster, with its findings.")
-  @APIResponse(responseCode = "200", description = "The figures, and each cluster")
+      summary = "Get the readiness of all clusters",
+      description = "Returns the verdict and findings of every cluster you can view.")
+  @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
   public FleetReadiness fleet() {
     return FleetReadiness.of(
         inventory.clusters().stream()

@@ -3,9 +3,8 @@ package org.failoverdashboard.web.act;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An order that needs no more than its reason. Null means left out.
- *
- * @param reason required: why
+ * A request body that has only a reason.
+ * @param reason required
  */
 public record ReasonForm(@Nullable String reason) {
   /** The reason of a body that may be missing; null when there is none. */

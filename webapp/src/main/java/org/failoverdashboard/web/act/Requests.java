@@ -7,22 +7,23 @@ import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what was sent with an order. */
+/**
+ * Validates and converts the body and headers of an operation request.
+ */
 final class Requests {
   private static final int LONGEST_KEY = 200;
 
   private Requests() {}
 
   /**
-   * @throws InvalidInputException when there is no body, a list holds nothing at some place, or
-   *     there is what no order takes
-   */
+ * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
+ */
   static OrderService.Request of(String cluster, Operation.Kind kind, @Nullable OrderForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
     if (form.fault() != null) {
-      throw new InvalidInputException("fault", "belongs to drills: POST /clusters/{name}/drill");
+      throw new InvalidInputException("fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OrderService.Request(cluster, kind, form.target(), lifts(form), form.reason());
   }
@@ -45,12 +46,12 @@ final class Requests {
   }
 
   /**
-   * @throws InvalidInputException when there is one, and what is ordered is a fault in a lab
-   */
+ * @throws InvalidInputException if a key was sent; lab faults do not support one
+ */
   static void refuseKey(@Nullable String header) {
     if (header != null) {
       throw new InvalidInputException(
-          "Idempotency-Key", "is not kept for a drill with a fault: send it once, and without");
+          "Idempotency-Key", "is not supported for a drill with a fault; omit the header");
     }
   }
 

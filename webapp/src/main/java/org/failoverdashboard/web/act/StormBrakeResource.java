@@ -17,7 +17,9 @@ import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Many clusters failing together keep every failover back, until somebody says otherwise. */
+/**
+ * REST resource for the mass-failover circuit breaker.
+ */
 @Path("storm-brake")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -25,16 +27,15 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class StormBrakeResource {
   /**
-   * The storm brake as REST tells it.
-   *
-   * @param on true while it keeps every automatic failover back
-   * @param observer whose brake it is: each observer goes by what it sees itself
-   * @param leads whether that observer is the one that acts
-   * @param failing how many clusters failed together; null while the brake is off
-   * @param watched of how many; null while the brake is off
-   * @param lastingMs since the brake went on, in ms; null while it is off
-   * @param reason a sentence
-   */
+ * The state of the circuit breaker.
+ * @param on whether it blocks automatic failovers
+ * @param observer the responding instance; each has its own breaker
+ * @param leads whether that is the leader instance
+ * @param failing how many clusters failed together; null unless tripped
+ * @param watched how many are monitored; null unless tripped
+ * @param lastingMs the time since it tripped; null unless tripped
+ * @param reason a description
+ */
   public record BrakeItem(
       boolean on,
       String observer,
@@ -47,7 +48,7 @@ public class StormBrakeResource {
       Storm storm = state.storm();
       return storm == null
           ? new BrakeItem(
-              false, state.observer(), state.leads(), null, null, null, "the storm brake is off")
+              false, state.observer(), state.leads(), null, null, null, "the circuit breaker has not tripped")
           : new BrakeItem(
               true,
               state.observer(),
@@ -55,7 +56,7 @@ public class StormBrakeResource {
               storm.failing(),
               storm.watched(),
               storm.lasting().toMillis(),
-              storm.sentence() + ": no failover until the storm brake is released");
+              storm.sentence() + ": automatic failover is blocked until the circuit breaker is released");
     }
   }
 
@@ -64,13 +65,13 @@ public class StormBrakeResource {
 
   @GET
   @Operation(
-      summary = "Whether the storm brake keeps failovers back",
+      summary = "Get the state of the mass-failover circuit breaker",
       description =
-          "It goes on when a third of the fleet, and at least three clusters, fail together and no"
-              + " lost region or failure domain explains it, and off by itself when one does, or"
-              + " when all have been well for a while. It is the observer's who is asked: each goes"
-              + " by what it sees itself.")
-  @APIResponse(responseCode = "200", description = "The brake, and how many fail together")
+          "It trips when a third of all clusters, and at least three, fail together and"
++ " no region or failure domain outage explains it. It resets when such an"
++ " outage does, or after all clusters have been healthy for a while. Each"
++ " instance has its own state.")
+  @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
   public BrakeItem state() {
     return BrakeItem.of(braking.state());
   }
@@ -78,11 +79,11 @@ public class StormBrakeResource {
   @POST
   @Path("release")
   @Operation(
-      summary = "Take the storm brake off: what fails now may be failed over",
+      summary = "Release the circuit breaker for the clusters that are failing now",
       description =
-          "Here at once, and at every other observer within a second or so. Clusters that fail"
-              + " later may be another storm.")
-  @APIResponse(responseCode = "200", description = "The brake, off")
+          "Takes effect on this instance at once, and on the others in about a second."
++ " Later failures can trip it again.")
+  @APIResponse(responseCode = "200", description = "The released circuit breaker")
   @APIResponse(responseCode = "409", ref = "Problem")
   public BrakeItem release(@Nullable ReasonForm form) {
     return BrakeItem.of(braking.release(caller.actor(), ReasonForm.given(form)));

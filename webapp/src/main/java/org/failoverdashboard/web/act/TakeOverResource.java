@@ -19,7 +19,9 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Two installations never act on one cluster; which one does is for people to say. */
+/**
+ * REST resource for taking over a cluster from another installation.
+ */
 @Path("clusters/{name}/take-over")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -32,21 +34,20 @@ public class TakeOverResource {
   @Inject private Time time;
 
   /**
-   * A cluster that was taken over.
-   *
-   * @param actsFrom until then it is watched only
-   */
+ * The result of a takeover.
+ * @param actsFrom until then the cluster is only monitored
+ */
   public record TakenOver(String cluster, Instant actsFrom) {}
 
   @POST
   @Operation(
-      summary = "Act on a cluster that another installation of this program acts on",
+      summary = "Take over a cluster that another installation manages",
       description =
-          "Each installation leaves its mark on the servers that it acts on, and leaves those alone"
-              + " that another one marked. After this order it is the other one that only watches. It"
-              + " learns that from a server that takes writes: where none does, and the other"
-              + " installation still runs, stop that first.")
-  @APIResponse(responseCode = "200", description = "Taken over, and from when on this one acts")
+          "Each installation marks the servers it manages and leaves those marked by"
++ " another alone. After the takeover, the other installation only monitors the"
++ " cluster. It learns of this through the primary, so stop it first if no"
++ " server accepts writes.")
+  @APIResponse(responseCode = "200", description = "Taken over; includes the time from which this installation manages the cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public TakenOver takeOver(@PathParam("name") String name, @Nullable ReasonForm form) {
     return inventory

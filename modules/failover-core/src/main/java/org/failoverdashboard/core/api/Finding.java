@@ -4,14 +4,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that stands in the way of what the program may have to do, found before it has to.
- *
- * @param check id of the row of docs/readiness.md that found it
- * @param node the name of the server it is about, and on which the statement is run; null when it
- *     is about the whole cluster
- * @param consequence what would happen, a sentence
- * @param remedy what to do, a sentence
- * @param statement to be run for it; null when no statement does it
+ * A problem found by a readiness check, with its impact and fix.
+ * @param check the check's id in docs/readiness.md
+ * @param node the affected server, where the statement must run; null for the whole cluster
+ * @param consequence the impact, as a sentence
+ * @param remedy what to do, as a sentence
+ * @param statement SQL that fixes or diagnoses it; null if there is none
  */
 public record Finding(
     String check,
@@ -21,19 +19,29 @@ public record Finding(
     String remedy,
     @Nullable String statement) {
 
-  /** What it costs to leave it as it is, the worst first. */
+  /**
+ * The impact of a finding, most severe first.
+ */
   public enum Severity {
-    /** Of a standby: that one can take over in no way. Of the cluster: nobody can. */
-    FORBIDS_BOTH("forbids failover and switchover"),
-    /** Nobody would be promoted by itself; an order may do it. */
-    FORBIDS_FAILOVER("forbids an automatic failover"),
-    /** No commit is confirmed, or none would be once somebody was promoted. */
-    HOLDS_WRITES_UP("holds up all writes"),
+    /**
+ * This standby, or for a cluster-wide finding any standby, cannot be promoted.
+ */
+    FORBIDS_BOTH("blocks failover and switchover"),
+    /**
+ * Only a manual failover is possible.
+ */
+    FORBIDS_FAILOVER("blocks automatic failover"),
+    /**
+ * Commits block, now or after a promotion.
+ */
+    HOLDS_WRITES_UP("blocks writes"),
     /** Of a standby: no switchover to it. Of the primary or the cluster: none at all. */
-    FORBIDS_SWITCHOVER("forbids a switchover"),
-    /** A replaced primary or a standby would not be back by itself, or late. */
-    LONG_WAY_BACK("makes the way back long"),
-    WORTH_KNOWING("worth knowing");
+    FORBIDS_SWITCHOVER("blocks switchover"),
+    /**
+ * A former primary or a standby would rejoin late or only manually.
+ */
+    LONG_WAY_BACK("delays rejoin"),
+    WORTH_KNOWING("advice");
 
     private final String words;
 
@@ -54,7 +62,9 @@ public record Finding(
     }
   }
 
-  /** Whether it is the same finding, whatever its figures are by now. */
+  /**
+ * Returns whether both findings have the same check and node.
+ */
   public boolean sameAs(Finding other) {
     return check.equals(other.check) && Objects.equals(node, other.node);
   }

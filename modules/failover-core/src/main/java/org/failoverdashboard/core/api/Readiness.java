@@ -11,14 +11,12 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the program could act on a cluster now, as it was tried without effect.
- *
- * @param askedAt when its servers were asked, by this observer's wall clock
- * @param askedNanos the same by its monotonic clock
- * @param primary the name of the published primary then; null when there was none
- * @param watchedOnly nothing may be changed on any of its servers, as with managed services: the
- *     cluster is shown, and never acted on
- * @param findings the worst first
+ * The result of the checks on whether a cluster could be failed over or switched over.
+ * @param askedAt wall-clock time of the checks
+ * @param askedNanos monotonic time of the checks
+ * @param primary the name of the published primary at that time; null if none
+ * @param watchedOnly the cluster is only monitored and its servers must not be changed
+ * @param findings most severe first
  */
 public record Readiness(
     Instant askedAt,
@@ -31,9 +29,8 @@ public record Readiness(
   }
 
   /**
-   * Rows of docs/readiness.md by which a standby could not be cut. Nobody knows then what it has
-   * confirmed; a standby that another row bars is read, and only not promoted.
-   */
+ * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other checks only prevent its promotion.
+ */
   private static final Set<String> KEEP_FROM_CUT =
       Set.of(
           "password-refused",
@@ -46,40 +43,51 @@ public record Readiness(
           "upstream-fixed",
           "upstream-unreadable");
 
-  /** Nothing is known to stand in the way. */
+  /**
+ * A result without findings.
+ */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
-  /** This readiness where nothing may be changed on the servers by now. */
+  /**
+ * Returns this result marked as monitored only.
+ */
   public Readiness asWatchedOnly() {
     return new Readiness(askedAt, askedNanos, primary, true, findings);
   }
 
-  /** Whether a standby of which that row tells could not be cut. */
+  /**
+ * Returns whether that check prevents detaching a standby.
+ */
   public static boolean keepsFromCut(String check) {
     return KEEP_FROM_CUT.contains(check);
   }
 
-  /** Whether a lost primary would be replaced now by one that takes writes. */
+  /**
+ * Returns whether a failed primary would be replaced by one that accepts writes.
+ */
   public boolean ready() {
     return unmet().isEmpty();
   }
 
-  /** Why it would not be, the worst first; a standby that is barred is none of these. */
+  /**
+ * Returns the cluster-wide findings that make it not ready, most severe first.
+ */
   public List<Finding> unmet() {
     return forbidding(it -> it.forbidsFailover() || it == Severity.HOLDS_WRITES_UP);
   }
 
   /**
-   * Whether somebody has to do something before the program could do all that it may have to. That
-   * there is no switchover to one standby, as to a delayed one, may well be meant so.
-   */
+ * Returns whether a finding needs an operator. A standby that is only excluded from switchovers does not, since that may be intended.
+ */
   public boolean needsSomebody() {
     return !ready()
         || !forbidding(Severity::forbidsSwitchover).isEmpty()
         || findings.stream().anyMatch(it -> it.severity() == Severity.FORBIDS_BOTH);
   }
 
-  /** What forbids it whoever is promoted. */
+  /**
+ * Returns the findings of that severity that apply to any candidate.
+ */
   public List<Finding> forbidding(Predicate<Severity> it) {
     return findings.stream()
         .filter(finding -> finding.node() == null || finding.node().equals(primary))
@@ -87,14 +95,18 @@ public record Readiness(
         .toList();
   }
 
-  /** What forbids it with that standby; whoever cannot be cut is never promoted. */
+  /**
+ * Returns the finding that blocks this standby. One that cannot be detached is never promoted.
+ */
   public Optional<Finding> barring(Node standby, Predicate<Severity> it) {
     return of(standby)
         .filter(finding -> it.test(finding.severity()) || keepsFromCut(finding.check()))
         .findFirst();
   }
 
-  /** Whether a failover could cut that standby from its upstream, and read what it holds. */
+  /**
+ * Returns whether a failover could detach the standby and read its WAL position.
+ */
   public boolean canBeCut(Node standby) {
     return of(standby).map(Finding::check).noneMatch(Readiness::keepsFromCut);
   }

@@ -20,11 +20,15 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/** What the checks that are tried all the time change about a decision. */
+/**
+ * Adjusts a failover decision for the readiness findings.
+ */
 public final class ReadinessRules {
   private ReadinessRules() {}
 
-  /** What would be done, as far as the checks let it. */
+  /**
+ * Predicts the decision, taking the findings into account.
+ */
   public static Decision promise(Snapshot supposed, Readiness readiness) {
     Decision decision = RuleTable.decide(checked(supposed, readiness));
     List<Veto> vetoes = vetoes(readiness);
@@ -43,10 +47,8 @@ public final class ReadinessRules {
   }
 
   /**
-   * A standby that could not be cut is as good as gone: its WAL could not be read, nor would it
-   * count for a quorum. One that is barred otherwise is cut and read like the others, and what it
-   * holds beyond the one that is promoted would be lost.
-   */
+ * Treats a standby that cannot be detached as unavailable, also for the quorum. Other blocked standbys are still read, and WAL that only they hold counts as lost.
+ */
   private static Facts checked(Snapshot supposed, Readiness readiness) {
     Set<NodeId> barred =
         standbys(supposed, node -> readiness.barring(node, Severity::forbidsFailover).isPresent());
@@ -97,7 +99,9 @@ public final class ReadinessRules {
         .collect(Collectors.toSet());
   }
 
-  /** Where nothing may be changed on the servers, nothing is begun; who leads is followed. */
+  /**
+ * Refuses any decision that would change the servers of a monitored-only cluster.
+ */
   public static Decision permitted(Decision decision, Readiness readiness) {
     if (!decision.outcome().touchesServers() || !readiness.watchedOnly()) {
       return decision;
@@ -107,9 +111,8 @@ public final class ReadinessRules {
   }
 
   /**
-   * Publishes whoever began to take writes when the published primary was lost, also where it lacks
-   * some of what that one had: whoever decides about the cluster has given that up.
-   */
+ * Adopts the node that an external manager promoted, even if it lacks data: that manager has accepted the loss.
+ */
   public static Optional<Decision> follow(Snapshot snapshot, Decision decision) {
     ClusterObservations seen = snapshot.observations();
     if (!isUndecided(decision.outcome()) || seen.cluster().paused() || !isLost(snapshot)) {
@@ -131,7 +134,9 @@ public final class ReadinessRules {
     };
   }
 
-  /** Once its only standby was promoted, nobody is left to bear witness that it is dead. */
+  /**
+ * After the only standby is promoted, no witness remains to confirm the failure.
+ */
   private static boolean isLost(Snapshot snapshot) {
     return switch (snapshot.diagnosis().kind()) {
       case PRIMARY_DEAD, NO_PRIMARY -> true;
@@ -160,7 +165,7 @@ public final class ReadinessRules {
     return new Decision(
         "promoted-elsewhere",
         Outcome.ADOPT,
-        heir.name() + " was promoted by whoever decides about this cluster, and is followed",
+        heir.name() + " was promoted by the cluster's external manager and is adopted as the primary",
         heir.id(),
         decision.candidates(),
         decision.loss(),
@@ -170,16 +175,14 @@ public final class ReadinessRules {
   }
 
   /**
-   * A primary that neither a hold nor a record shows to be quiesced by this installation: its
-   * writers are left to whoever took them, since a standby may be promoted any moment.
-   */
+ * Refuses to release a primary that another installation may have quiesced, because a standby may be promoted at any moment.
+ */
   public static Decision quiescedElsewhere(Decision release) {
     return refused(
         release,
         "quiesced-elsewhere",
-        "the primary has no writers, and nothing shows that this installation took them: another one"
-            + " may be in the middle of a switchover; should nobody be at it any more, an order to"
-            + " adopt the primary gives them back",
+        "writes on the primary are blocked, possibly by another installation's"
++ " switchover; if none is running, adopt the primary to allow writes again",
         release.candidates(),
         release.vetoes());
   }
@@ -190,7 +193,9 @@ public final class ReadinessRules {
         : "";
   }
 
-  /** What would be worse with that primary than it was before, to be added to a reason. */
+  /**
+ * Lists the findings that would apply after this promotion, as a suffix for a reason.
+ */
   static String afterwards(Node promoted, Readiness readiness) {
     return readiness.findings().stream()
         .filter(found ->
@@ -201,7 +206,9 @@ public final class ReadinessRules {
         .collect(Collectors.joining());
   }
 
-  /** Where somebody else decides, what leaves only orders to this program forbids it too. */
+  /**
+ * With an external manager, findings that block only automatic failover are vetoes too.
+ */
   private static List<Veto> vetoes(Readiness readiness) {
     return vetoes(
         readiness,
@@ -210,7 +217,9 @@ public final class ReadinessRules {
                 || (readiness.watchedOnly() && severity.forbidsFailover()));
   }
 
-  /** What forbids it for the whole cluster, each with what to do. */
+  /**
+ * Converts the cluster-wide findings of that severity to vetoes.
+ */
   static List<Veto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
     return readiness.forbidding(forbids).stream()
         .map(found -> new Veto(found.check(), clause(found.consequence()), found.remedy()))
@@ -227,7 +236,9 @@ public final class ReadinessRules {
         .orElse(candidate);
   }
 
-  /** A sentence to be put together with others; what bars a standby begins with its name. */
+  /**
+ * Removes the final period, so that the sentence can be joined with others.
+ */
   private static String clause(String sentence) {
     return sentence.substring(0, sentence.length() - 1);
   }

@@ -21,12 +21,10 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * What the checks ask about.
- *
- * @param lost what the rules say would be done if the primary died now and automatic failover were
- *     on: whoever is to switch it on sees before what else stands in the way
- * @param uncuttable the standbys that a failover could not cut
- * @param found by the rows above
+ * The input of the readiness checks for one cluster.
+ * @param lost the decision if the primary failed now with automatic failover on, so that users see other blockers before they enable it
+ * @param uncuttable the standbys that a failover could not detach
+ * @param found the findings of the earlier checks
  */
 record ClusterFacts(
     Snapshot snapshot,
@@ -35,7 +33,9 @@ record ClusterFacts(
     Equipment equipment,
     WhoActs acts,
     List<Finding> found) {
-  /** What forbids a failover for a moment after a start or another failover only. */
+  /**
+ * Guards that only delay a failover.
+ */
   private static final Set<String> PASSES = Set.of("warm-up", "cool-down");
 
   static ClusterFacts of(Snapshot snapshot, Equipment equipment, WhoActs acts) {
@@ -57,16 +57,17 @@ record ClusterFacts(
   }
 
   /**
-   * What these hold could not be read: they are as good as gone. Where nobody else may be promoted
-   * the row {@code nobody-left} names them, and the rules are asked as if they were there.
-   */
+ * Treats these standbys as unavailable, because their WAL position could not be read. If no candidate remains, the decision is kept and the check {@code nobody-left} reports them.
+ */
   private ClusterFacts without(Set<NodeId> standbys) {
     Decision left = ifLost(snapshot.without(standbys));
     return new ClusterFacts(
         snapshot, left.first().isPresent() ? left : lost, standbys, equipment, acts, found);
   }
 
-  /** The facts for the next row: with these findings. */
+  /**
+ * Adds findings for the next check to see.
+ */
   ClusterFacts after(List<Finding> more) {
     List<Finding> all = Stream.concat(found.stream(), more.stream()).toList();
     return new ClusterFacts(snapshot, lost, uncuttable, equipment, acts, all);
@@ -97,7 +98,9 @@ record ClusterFacts(
     return server.node().id().equals(cluster().primary());
   }
 
-  /** For how many standbys the commits of that server would wait. */
+  /**
+ * Returns how many standbys that server's commits would wait for.
+ */
   static int waitsFor(Inspection server) {
     return CommitWaits.waits(server) ? CommitWaits.awaited(server).needed() : 0;
   }
@@ -106,14 +109,18 @@ record ClusterFacts(
     return primary().filter(server -> waitsFor(server) > 0).isPresent();
   }
 
-  /** Those whose commits on the primary do not wait for a standby's disk. */
+  /**
+ * Returns the roles, databases and subscriptions whose commits do not wait for a standby's flush.
+ */
   Stream<String> exempt() {
     return snapshot.observations().primary().flatMap(NodeObservations::lastKnown).stream()
         .flatMap(state -> Stream.ofNullable(state.exempt()))
         .flatMap(List::stream);
   }
 
-  /** Why the rules would promote nobody, and not just for a moment; empty where they would. */
+  /**
+ * Returns why the rules would refuse a failover; empty if they allow or only delay it.
+ */
   Optional<String> refusal() {
     boolean passes =
         lost.rule().equals("failover-running")
@@ -124,12 +131,16 @@ record ClusterFacts(
         : Optional.of(lost.reason());
   }
 
-  /** Those whom the rules would promote. */
+  /**
+ * Returns the standbys that the rules would promote.
+ */
   Stream<Candidate> candidates() {
     return lost.candidates().stream().filter(Candidate::eligible);
   }
 
-  /** Whether a row above, or that it cannot be cut, keeps that standby from being promoted. */
+  /**
+ * Returns whether the standby cannot be detached, or an earlier check blocks its promotion.
+ */
   boolean bars(Node standby) {
     return uncuttable.contains(standby.id())
         || found.stream()
@@ -138,9 +149,8 @@ record ClusterFacts(
   }
 
   /**
-   * Whether it streams from another standby: by the address it gives, or by who lists it, since an
-   * address may be written in several ways.
-   */
+ * Returns whether it streams from another standby. Sender lists are compared too, because an address can be written in several ways.
+ */
   boolean cascades(Inspection standby) {
     Inspection.Fact receiver = standby.first(Kind.RECEIVER).orElse(null);
     if (receiver == null) {
@@ -156,7 +166,9 @@ record ClusterFacts(
     return byAddress || nameOf(receiver.name()).cascades(standby).orElse(false);
   }
 
-  /** The one that streams from the primary, where others stream, and all of them behind it. */
+  /**
+ * Returns the only direct standby, if all others cascade from it.
+ */
   Optional<Inspection> onlyWitness() {
     List<Inspection> direct =
         standbys()

@@ -16,7 +16,9 @@ import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** For whom commits wait, and for whom they would after a failover. */
+/**
+ * Works out which synchronous standbys commits wait for, now and after a failover.
+ */
 final class CommitWaits {
   /** From the weakest to the strongest (PostgreSQL manual, 19.5.1). */
   private static final List<String> COMMIT_LEVELS =
@@ -26,10 +28,8 @@ final class CommitWaits {
   private static final String COMMIT = "synchronous_commit";
 
   /**
-   * What a receiver is called where nobody named it: {@code cluster_name}, by which Debian tells a
-   * server's version and directory ({@code 15/main}), else {@code walreceiver} (walreceiver.c,
-   * {@code WalReceiverMain}).
-   */
+ * Default WAL receiver names: {@code cluster_name}, which Debian sets to version and directory ({@code 15/main}), or {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
+ */
   private static final Pattern OF_ANYBODY = Pattern.compile("\\d+/.+|walreceiver");
 
   private CommitWaits() {}
@@ -52,7 +52,7 @@ final class CommitWaits {
         ? Stream.of(
             Hit.on(
                 primary,
-                "%d standbys, and %d are there".formatted(setting.needed(), streaming),
+                "%d standby(s), with %d streaming".formatted(setting.needed(), streaming),
                 ""))
         : Stream.empty();
   }
@@ -62,15 +62,16 @@ final class CommitWaits {
     return level(server) >= COMMIT_LEVELS.indexOf("remote_write");
   }
 
-  /** Whom it waits for, or would once it takes writes. */
+  /**
+ * Returns the server's synchronous standby setting, ignoring any fence.
+ */
   static SynchronousSetting awaited(Inspection server) {
     return SynchronousSetting.of(WaitForNobody.liftedFrom(server.setting(NAMES)));
   }
 
   /**
-   * The old primary is not there yet, and a standby does not wait for itself. Where the rules would
-   * promote nobody another row says so.
-   */
+ * Counts neither the former primary nor the promoted standby itself. A refused failover is reported by another check.
+ */
   static Stream<Hit> commitsWouldWait(ClusterFacts facts) {
     Inspection next =
         facts
@@ -103,9 +104,8 @@ final class CommitWaits {
   }
 
   /**
-   * Whether a failover has it stream from the new primary, and soon: one in maintenance is left
-   * alone, and one that replays late or not at all turns as late.
-   */
+ * Returns whether the standby would stream from the new primary soon after a failover.
+ */
   private static boolean isTurned(ClusterFacts facts, Inspection standby) {
     return !standby.node().maintenance()
         && !facts.uncuttable().contains(standby.node().id())
@@ -118,11 +118,13 @@ final class CommitWaits {
   private static String notEvenThen(ClusterFacts facts, SynchronousSetting setting, long left) {
     long then = left + (countsOnceBack(setting, standbys(facts)) ? 1 : 0);
     return then < setting.needed()
-        ? "; with the old one back %d would count, and writes would still wait".formatted(then)
+        ? "; even after the former primary rejoins only %d would count, so writes would stay blocked".formatted(then)
         : "";
   }
 
-  /** The names by which all standbys stream, or did before they went away. */
+  /**
+ * Returns the current or last known application names of all standbys.
+ */
   private static List<String> standbys(ClusterFacts facts) {
     return facts.snapshot().observations().others().stream()
         .map(seen -> nameOf(facts, seen.node()))
@@ -130,9 +132,8 @@ final class CommitWaits {
   }
 
   /**
-   * Why a commit would be held less safely on that standby than on the primary, a clause; empty
-   * where it would not. With fewer that could hold it writes stop when one more server is away.
-   */
+ * Returns a clause on why commits would be less protected on that standby than on the primary; empty if they would not.
+ */
   static Optional<String> lessProtected(
       ClusterFacts facts, Inspection primary, Inspection standby) {
     int waits = ClusterFacts.waitsFor(primary);
@@ -154,12 +155,14 @@ final class CommitWaits {
     long then = confirmingAfter(facts, primary, standby);
     return then < now
         ? Optional.of(
-            "with %s back %d could confirm its commits, and now %d can (%s)"
+            "after %s rejoins, %d standby(s) could confirm its commits, instead of %d now (%s)"
                 .formatted(primary.node().name(), then, now, names))
         : Optional.empty();
   }
 
-  /** What the first standby that would wait waits for, where the primary has enough for that. */
+  /**
+ * Finds an asynchronous primary that could satisfy the synchronous setting of one of its standbys.
+ */
   static Stream<Hit> waitsNoMore(ClusterFacts facts, Inspection primary) {
     return primary.setting(NAMES).isBlank() && waits(primary)
         ? facts
@@ -178,7 +181,9 @@ final class CommitWaits {
         : Stream.empty();
   }
 
-  /** Of the primary's standbys and of itself, as many as a promoted standby would wait for. */
+  /**
+ * Counts the nodes, including the former primary, that could confirm commits of the promoted standby.
+ */
   private static long confirmingAfter(ClusterFacts facts, Inspection primary, Inspection promoted) {
     List<String> others = new ArrayList<>(streaming(primary));
     promoted.all(Kind.RECEIVER).map(Fact::name).forEach(others::remove);
@@ -200,11 +205,9 @@ final class CommitWaits {
   }
 
   /**
-   * Whether a setting may name the old primary: under a name that no standby has, or under one that
-   * tells none from another.
-   *
-   * @param standbys the names by which the others stream
-   */
+ * Returns whether the setting may cover the former primary, by an unused or a default name.
+ * @param standbys the application names of the other nodes
+ */
   private static boolean countsOnceBack(SynchronousSetting setting, List<String> standbys) {
     return setting.anyReceiver()
         || setting.names().stream()
@@ -235,9 +238,8 @@ final class CommitWaits {
   }
 
   /**
-   * Commits that wait for some of all nodes: the same text is right on each of them. A standby is
-   * named once, as it streams: by a second name it would count as one more that nobody has read.
-   */
+ * Builds a quorum setting that is valid on every node. Each standby is listed once, because a second name would count as an unknown standby.
+ */
   static String everybody(ClusterFacts facts, int some) {
     return facts.cluster().nodes().stream()
         .map(node -> nameOf(facts, node))
@@ -247,9 +249,8 @@ final class CommitWaits {
   }
 
   /**
-   * By which a standby streams, or did last. The primary has its node's, by which docs/rejoin.sh
-   * brings it back.
-   */
+ * Returns a standby's last known application name. The primary rejoins under its node name.
+ */
   private static String nameOf(ClusterFacts facts, Node node) {
     return facts
         .standbys()

@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/** Whether there is a standby, and the program can sign in to the servers and change them. */
+/**
+ * Checks that a standby exists and that Failover Dashboard can connect to and reconfigure each server.
+ */
 final class ControlChecks {
   private static final String UPSTREAM = "primary_conninfo";
 
@@ -27,39 +29,40 @@ final class ControlChecks {
                   facts.cluster().nodes().size() == 1
                       ? Stream.of(Hit.everywhere("", ""))
                       : Stream.empty(),
-              "There is nobody to take over when its only server is lost.",
-              "Add a standby, and declare it as a node of the cluster.",
+              "The cluster has no standby to fail over to.",
+              "Set up a standby and add it to the cluster.",
               null),
           new ReadinessCheck(
               "password-refused",
               FORBIDS_BOTH,
-              "a server refuses the program's password at a fresh sign-in",
+              "a server rejects the password on a new connection",
               refused("28P01"),
-              "{node} refuses the program's password: it could not be promoted, nor fenced when it"
-                  + " comes back as an old primary and takes writes beside the new one.",
-              "Give the node the password of today, on its page or in the inventory. A standby whose"
-                  + " replay is delayed or paused takes the one from before until it has replayed the"
-                  + " change. The server says: {value}.",
+              "{node} rejects the password of Failover Dashboard, so it cannot be"
++ " promoted or fenced.",
+              "Update the node's password in the inventory. A standby with delayed or"
++ " paused replay expects the old password until it replays the change."
++ " Server message: {value}.",
               null),
           new ReadinessCheck(
               "not-admitted",
               FORBIDS_BOTH,
-              "a server does not let the program's user in at a fresh sign-in",
+              "a server does not authorize a new connection",
               refused("28000"),
-              "{node} does not let the program in: it could not be promoted, nor fenced when it"
-                  + " comes back as an old primary and takes writes beside the new one.",
-              "Add the line to its pg_hba.conf, and reload. The server says: {value}.",
+              "{node} does not authorize connections from Failover Dashboard, so it"
++ " cannot be promoted or fenced.",
+              "Add an entry to its pg_hba.conf and reload. Server message: {value}.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "no-sign-in",
               FORBIDS_BOTH,
-              "nobody can sign in to a server, or ask it, for another reason",
+              "a new connection or the inspection query fails for another reason",
               facts ->
                   facts.servers().stream()
                       .filter(server -> !server.answered() && !server.refused("28P01", "28000"))
                       .map(ControlChecks::refusal),
-              "{node} cannot be signed in to: the program could do nothing with it.",
-              "See whether it runs, and whether this machine reaches it. What was said: {value}.",
+              "{node} is unavailable, so it cannot be promoted or reconfigured.",
+              "Check that the server is running and reachable from Failover Dashboard."
++ " Error: {value}.",
               null),
           new ReadinessCheck(
               "alter-system-off",
@@ -70,49 +73,46 @@ final class ControlChecks {
                       .answered()
                       .filter(server -> server.setting("allow_alter_system").equals("off"))
                       .map(server -> Hit.on(server, "", "")),
-              "{node} lets nobody change a setting by SQL: it could neither be cut from its"
-                  + " primary, nor turned towards a new one, nor fenced.",
-              "Set allow_alter_system = on in its postgresql.conf, or where its operator keeps its"
-                  + " settings, and reload.",
+              "{node} has ALTER SYSTEM disabled, so it cannot be detached, repointed or"
++ " fenced.",
+              "Set allow_alter_system = on in its postgresql.conf, or in the tool that"
++ " manages that file, and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "alter-system-fails",
               FORBIDS_BOTH,
-              "a server cannot write what ALTER SYSTEM changes; tried every hour by writing a"
-                  + " setting as it stands there, and every five minutes while it fails",
+              "ALTER SYSTEM fails on a server; tested hourly by rewriting an unchanged"
++ " setting, and every five minutes after a failure",
               ofAll(Kind.UNWRITTEN_SETTING),
-              "{node} fails to change a setting by SQL ({name}): it could neither be cut from its"
-                  + " primary, nor turned towards a new one, nor fenced.",
-              "Make room where its disk is full; otherwise let the server's own user write its data"
-                  + " directory and postgresql.auto.conf there, and mount that file neither read-only"
-                  + " nor by itself.",
+              "{node} cannot run ALTER SYSTEM ({name}), so it cannot be detached,"
++ " repointed or fenced.",
+              "Free disk space if the disk is full. Make the data directory and"
++ " postgresql.auto.conf writable for the PostgreSQL user. Do not mount"
++ " that file separately or read-only.",
               null),
           new ReadinessCheck(
               "settings-unreadable",
               FORBIDS_BOTH,
-              "a mistake in a server's configuration files keeps every reload from having an"
-                  + " effect",
+              "an error in a server's configuration files makes every reload fail",
               ofAll(Kind.BROKEN_FILE),
-              "{node} takes up no changed setting, since it cannot read {name} ({value}): it could"
-                  + " neither be cut from its primary, nor turned towards a new one, nor fenced.",
-              "Correct that line, and reload. Its next start would fail as well.",
+              "{node} cannot reload its configuration because of an error in {name}"
++ " ({value}), so it cannot be detached, repointed or fenced.",
+              "Correct that line and reload. The error would also prevent a restart.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "upstream-fixed",
               FORBIDS_BOTH,
-              "the command that starts a standby says what it streams from",
+              "a standby's primary_conninfo is set on the command line",
               facts -> facts.standbys().flatMap(standby -> fixed(standby, UPSTREAM::equals)),
-              "{node} has {name} from the command that starts it, before which no ALTER SYSTEM"
-                  + " counts: it could neither be cut from its primary, nor turned towards a new"
-                  + " one.",
-              "Take it out of that command, such as the arguments of a container, set it by ALTER"
-                  + " SYSTEM, and restart {node}.",
+              "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
++ " it cannot be detached or repointed.",
+              "Remove it from the command line or container arguments, set it with"
++ " ALTER SYSTEM, and restart {node}.",
               null),
           new ReadinessCheck(
               "upstream-unreadable",
               FORBIDS_BOTH,
-              "the primary_conninfo of a standby cannot be read, and so not be turned towards"
-                  + " another server",
+              "a standby's primary_conninfo cannot be parsed",
               facts ->
                   facts
                       .standbys()
@@ -120,72 +120,71 @@ final class ControlChecks {
                           standby
                               .all(Kind.UNREADABLE_UPSTREAM)
                               .map(found -> Hit.on(standby, found.name(), ""))),
-              "{node} could neither be cut from its primary, nor turned towards a new one: {name}.",
+              "{node} cannot be detached or repointed: {name}.",
               "Write its primary_conninfo as keyword=value pairs, or as a URI.",
               null),
           new ReadinessCheck(
               "read-only-fixed",
               FORBIDS_BOTH,
-              "the command that starts a standby makes it read-only",
+              "a standby is made read-only on the command line",
               facts ->
                   facts
                       .standbys()
                       .flatMap(standby -> hitsOn(standby, Kind.COMMAND_LINE))
                       .filter(hit -> !hit.value().isEmpty()),
-              "{node} has {name} = on from the command that starts it, before which no ALTER SYSTEM"
-                  + " counts: it would take no writes, were it promoted.",
-              "Take it out of that command, such as the arguments of a container, and restart"
-                  + " {node}.",
+              "{node} has {name} = on in its command line, which overrides ALTER"
++ " SYSTEM, so it would stay read-only after promotion.",
+              "Remove it from the command line or container arguments, and restart {node}.",
               null),
           new ReadinessCheck(
               "fence-fixed",
               FORBIDS_SWITCHOVER,
-              "the command that starts the primary gives a setting by which writers are taken away",
+              "a setting that fencing changes is on the primary's command line",
               facts ->
                   facts.primary().stream()
                       .flatMap(server -> fixed(server, name -> !name.equals(UPSTREAM))),
-              "{node} has {name} from the command that starts it, before which no ALTER SYSTEM"
-                  + " counts: writers could not be taken away from it, neither in a switchover nor"
-                  + " when it comes back as an old primary.",
-              "Take it out of that command, such as the arguments of a container, set it by ALTER"
-                  + " SYSTEM, and restart {node} when that suits"
-                  + " (a primary with the cluster paused).",
+              "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
++ " it cannot be fenced in a switchover or after a failover.",
+              "Remove it from the command line or container arguments and set it with"
++ " ALTER SYSTEM. Then pause the cluster and restart {node}.",
               null),
           new ReadinessCheck(
               "right-to-promote",
               FORBIDS_BOTH,
-              "the program's user lacks a right without which no standby can be promoted",
+              "the Failover Dashboard role lacks a privilege required for promotion",
               missing(
                   "read-settings",
                   "promote",
                   "reload",
                   "read-settings-files",
                   "set-primary-conninfo"),
-              "The program's user lacks rights that every failover needs: {name}.",
-              "Give them to it as a superuser on the primary, in the program's database; the"
-                  + " standbys take them over.",
+              "The Failover Dashboard role lacks privileges that every failover needs:"
++ " {name}.",
+              "Grant them as a superuser on the primary, in the database that Failover"
++ " Dashboard connects to. The grants replicate to the standbys.",
               "{value}"),
           new ReadinessCheck(
               "right-to-fence",
               FORBIDS_SWITCHOVER,
-              "the program's user lacks a right without which no primary can be taken out of use",
+              "the Failover Dashboard role lacks a privilege required for fencing",
               missing(
                   "end-sessions",
                   "set-synchronous-standby-names",
                   "set-default-transaction-read-only"),
-              "The program's user lacks rights by which writers are taken away from a primary, in a"
-                  + " switchover and when an old one comes back: {name}.",
-              "Give them to it as a superuser on the primary, in the program's database; the"
-                  + " standbys take them over.",
+              "The Failover Dashboard role lacks privileges needed to fence a primary"
++ " in a switchover or after a failover: {name}.",
+              "Grant them as a superuser on the primary, in the database that Failover"
++ " Dashboard connects to. The grants replicate to the standbys.",
               "{value}"),
           new ReadinessCheck(
               "right-to-see",
               WORTH_KNOWING,
-              "the program's user lacks a right by which it sees more",
+              "the Failover Dashboard role lacks an optional monitoring privilege",
               missing("watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
-              "The program sees less than it could; it has no right {name}.",
-              "Give them to it as a superuser on the primary, in the program's database, if you"
-                  + " want that.",
+              "Monitoring is limited because the Failover Dashboard role lacks optional"
++ " privileges: {name}.",
+              "For full monitoring, grant them as a superuser on the primary, in the"
++ " database that Failover Dashboard connects to.",
               "{value}"));
 
   private ControlChecks() {}
@@ -201,7 +200,9 @@ final class ControlChecks {
     return Hit.on(server, "", server.refusal() == null ? "" : server.refusal().message());
   }
 
-  /** Rights go over to the standbys by WAL: they are one matter of the whole cluster. */
+  /**
+ * Privileges replicate to the standbys, so a missing one is reported once for the cluster.
+ */
   private static Function<ClusterFacts, Stream<Hit>> missing(String... rights) {
     return facts ->
         facts

@@ -12,21 +12,24 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 
-/** What standbys and subscribers would miss after a failover: slots, WAL, and being let in. */
+/**
+ * Finds what standbys and subscribers would lack after a failover: slots, WAL or access.
+ */
 final class FollowerFindings {
   private static final Set<String> LOOPBACK = Set.of("localhost", "::1");
 
   private FollowerFindings() {}
 
-  /** The program may not have it stream without its slot. */
+  /**
+ * Returns whether the privilege to clear this standby's slot name is missing.
+ */
   static boolean isBound(Inspection reader) {
     return reader.missing("set-primary-slot-name").findAny().isPresent();
   }
 
   /**
-   * Of the standbys that stream by a slot, those whose slot another standby lacks that may lead,
-   * where the program cannot make it; with the statement that lets it.
-   */
+ * Finds slots that a candidate lacks and that cannot be created automatically, each with the statement that fixes it.
+ */
   static Stream<Hit> missingSlots(ClusterFacts facts, Predicate<Inspection> readers) {
     return facts
         .standbys()
@@ -66,9 +69,8 @@ final class FollowerFindings {
   }
 
   /**
-   * Whether it goes over to the timeline of a new primary: only one that is to recover to the
-   * latest looks for others (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
-   */
+ * Returns whether the standby follows timeline switches, which requires the target {@code latest} (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+ */
   static boolean followsPromotions(Inspection standby) {
     return Set.of("", "latest").contains(standby.setting("recovery_target_timeline"));
   }
@@ -81,7 +83,9 @@ final class FollowerFindings {
     return standby.number("recovery_min_apply_delay") > 0;
   }
 
-  /** A matter of the whole cluster where no other standby is left. */
+  /**
+ * Reports a cluster-wide finding if every candidate is affected.
+ */
   static Stream<Hit> endedByCommand(ClusterFacts facts) {
     boolean all =
         facts
@@ -100,7 +104,9 @@ final class FollowerFindings {
                         command.name())));
   }
 
-  /** Slots of standbys the program keeps on every node; of others it does not know the place. */
+  /**
+ * Slots of standbys are maintained on every node; those of external consumers are not.
+ */
   static Stream<Hit> otherSlotsLacking(ClusterFacts facts) {
     List<String> ofStandbys =
         facts.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
@@ -143,10 +149,8 @@ final class FollowerFindings {
   }
 
   /**
-   * The slots that logical subscribers of a new primary would wait for in vain: its own, by which
-   * nobody streams from it, and those that it lacks (slot.c, {@code StandbySlotsHaveCaughtup}).
-   * With them what is left of the setting without.
-   */
+ * Finds slots that would block logical subscribers after promotion: the standby's own and missing ones (slot.c, {@code StandbySlotsHaveCaughtup}). Each hit carries the corrected setting.
+ */
   static Stream<Hit> awaitedInVain(Inspection standby) {
     List<String> awaited =
         Stream.of(standby.setting("synchronized_standby_slots").split("[\", ]+"))
@@ -162,7 +166,9 @@ final class FollowerFindings {
         .map(slot -> Hit.on(standby, slot, String.join(", ", kept)));
   }
 
-  /** One that keeps no WAL is none, unless the program makes it anew. */
+  /**
+ * A slot that retains no WAL counts only if it can be recreated.
+ */
   private static boolean has(Inspection server, String slot) {
     return server
         .all(Kind.SLOT)
@@ -175,14 +181,17 @@ final class FollowerFindings {
     return facts.primary().flatMap(it -> it.number(Kind.OLDEST_WAL)).orElse(0L) > held;
   }
 
-  /** What becomes of the primary's WAL, and not of that standby's: each has its own files. */
+  /**
+ * Lists the WAL features that the primary has and the standby lacks.
+ */
   static Stream<String> lessKept(Inspection primary, Inspection standby) {
     return Stream.concat(
         archives(primary) && !archives(standby)
-            ? Stream.of("its WAL would not be archived, and no backup could be brought up to date")
+            ? Stream.of("WAL archiving would stop, which breaks point-in-time recovery")
             : Stream.empty(),
         decodes(primary) && !decodes(standby)
-            ? Stream.of("nobody could decode its WAL: subscribers and change capture would stop")
+            ? Stream.of("logical decoding would be unavailable, which stops subscribers and change"
++ " data capture")
             : Stream.empty());
   }
 
@@ -196,7 +205,9 @@ final class FollowerFindings {
     return server.setting("wal_level").equals("logical");
   }
 
-  /** The standbys that find no password for another node, each with that one and its address. */
+  /**
+ * Finds standbys whose password file has no entry for another candidate.
+ */
   static Stream<Hit> withoutPassword(ClusterFacts facts) {
     return facts
         .standbys()
@@ -222,7 +233,9 @@ final class FollowerFindings {
                     && List.of("*", Integer.toString(address.port())).contains(line.value()));
   }
 
-  /** The standbys from which no other could stream, by what they ask and say; with the way out. */
+  /**
+ * Finds standbys that no other standby could stream from, each with the fix.
+ */
   static Stream<Hit> notFollowed(ClusterFacts facts) {
     boolean checked = facts.standbys().anyMatch(it -> it.first(Kind.CHECKS_HOST).isPresent());
     boolean apart =
@@ -239,17 +252,19 @@ final class FollowerFindings {
                     .map(host ->
                         Hit.on(
                             standby,
-                            "its certificate is not for %s, and standbys check that"
+                            "its certificate is not valid for %s, and the standbys verify the host name"
                                 .formatted(host.name()),
-                            "Have that name in its certificate, or give the node the replication"
-                                + " address that stands there.")),
+                            "Add that name to the certificate, or set the node's"
++ " replication address to a name in the certificate.")),
                 standby
                     .all(Kind.STREAMS_TO_NOBODY)
                     .filter(it -> apart)
                     .map(it ->
                         Hit.on(
                             standby,
-                            "its pg_hba.conf lets nobody stream from another host",
-                            "Add the lines for replication that the primary has, and reload."))));
+                            "its pg_hba.conf allows no replication connections from"
++ " other hosts",
+                            "Copy the primary's replication entries to its pg_hba.conf"
++ " and reload."))));
   }
 }

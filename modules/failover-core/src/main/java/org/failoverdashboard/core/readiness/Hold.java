@@ -7,23 +7,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an installation of this program leaves on the servers of a cluster that it acts on, so that
- * another one leaves them alone.
- *
+ * A marker on a cluster's servers that names the installation managing them, so that other installations do not interfere.
  * @param installation the id in its control database
- * @param cluster its id there: terms of another one say nothing
- * @param taken how often the cluster was taken over by an order: of two holds the later counts
- * @param term of the cluster when that server was published as its primary
- * @param observer of that installation that wrote it, for people
+ * @param cluster the cluster's id there; terms are comparable only within one id
+ * @param taken the number of takeovers; the highest wins
+ * @param term the term in which this server was published as primary
+ * @param observer the instance that wrote the marker, for display
  */
 public record Hold(UUID installation, UUID cluster, int taken, long term, String observer) {
-  /** The one that counts comes last. */
+  /**
+ * Sorts the effective marker last.
+ */
   static final Comparator<Hold> LATEST =
       Comparator.comparingInt(Hold::taken)
           .thenComparing(Hold::installation)
           .thenComparingLong(Hold::term);
 
-  /** With what each begins. */
+  /**
+ * The prefix of every marker.
+ */
   public static final String MARK = "held by failover-dashboard ";
 
   private static final Pattern FORM =
@@ -31,19 +33,25 @@ public record Hold(UUID installation, UUID cluster, int taken, long term, String
           Pattern.quote(MARK)
               + "([0-9a-f-]{36}), cluster ([0-9a-f-]{36}), taken (\\d{1,9}), term (\\d{1,18}), by (.*)");
 
-  /** Whether the same installation left both for the same cluster. */
+  /**
+ * Returns whether both markers have the same installation and cluster.
+ */
   boolean isOfTheSame(Hold other) {
     return installation.equals(other.installation) && cluster.equals(other.cluster);
   }
 
-  /** As it stands on a server. */
+  /**
+ * Returns the text stored on the server.
+ */
   public String text() {
     return MARK
         + "%s, cluster %s, taken %d, term %d, by %s"
             .formatted(installation, cluster, taken, term, observer);
   }
 
-  /** Empty where it is none, or a later release's. */
+  /**
+ * Parses a marker; empty for other text or an unknown format.
+ */
   public static Optional<Hold> parse(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches()

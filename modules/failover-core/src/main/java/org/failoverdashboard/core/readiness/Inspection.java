@@ -8,11 +8,10 @@ import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of signing in to a server afresh, and what it said.
- *
- * @param refusal why nobody could sign in or ask; null when it answered
- * @param rights what the program's user may do there
- * @param facts everything else, see {@link Fact}
+ * The result of inspecting a server over a new connection.
+ * @param refusal why the connection or query failed; null on success
+ * @param rights the privileges of the Failover Dashboard role
+ * @param facts all other results, see {@link Fact}
  */
 public record Inspection(
     Node node, @Nullable Refusal refusal, List<NodeRight> rights, List<Fact> facts) {
@@ -57,14 +56,22 @@ public record Inspection(
           "wal_level",
           "wal_log_hints");
 
-  /** One thing that a server told; what the columns hold says its {@link Kind}. */
+  /**
+ * One result row; its {@link Kind} defines the columns.
+ */
   public record Fact(Kind kind, String name, String value, String more) {}
 
-  /** What is asked. A new question is a new kind here and its query in ReadinessQuestions. */
+  /**
+ * The kinds of inspection results. Each has a query in the failover module.
+ */
   public enum Kind {
-    /** {@code primary} or {@code standby}, the version's number, the program's user. */
+    /**
+ * {@code primary} or {@code standby}, the version number, and the connected role.
+ */
     SERVER,
-    /** The program's database, as SQL names it, and since when the server runs. */
+    /**
+ * The quoted name of the connected database, and the server's start time.
+ */
     DATABASE,
     /** A setting's name, its value in this session, and where it comes from. */
     SETTING,
@@ -73,29 +80,24 @@ public record Inspection(
     /** What a server said when a setting was to be written by {@code ALTER SYSTEM}. */
     UNWRITTEN_SETTING,
     /**
-     * A setting that the program has to change, and that the server's command line gives; and
-     * whether it makes the server read-only.
-     */
+ * A managed setting that is fixed on the command line, and whether it makes the server read-only.
+ */
     COMMAND_LINE,
     /**
-     * The wait event of the process that replays WAL; {@code paused} where replay is; and for whom
-     * it waits: the {@code archive}, {@code sessions}, or those of a {@code superuser}, whom the
-     * program cannot end.
-     */
+ * The startup process's wait event; {@code paused} if replay is paused; and what blocks it: the {@code archive}, {@code sessions}, or a {@code superuser} session that cannot be terminated.
+ */
     REPLAY,
     /** The receiver's {@code application_name}, and the host and the port it streams from. */
     RECEIVER,
     /**
-     * {@code application_name} of whoever streams from here, its state, and its address; that is
-     * empty where it comes by a Unix socket.
-     */
+ * A replication client's {@code application_name}, state and address (empty for a Unix socket).
+ */
     SENDER,
     /** User, application and process of a session that only superusers can end. */
     SUPERUSER_SESSION,
     /**
-     * A physical slot's name, something where it keeps no WAL, and {@code used} while somebody
-     * streams by it.
-     */
+ * A physical slot's name, a marker if it retains no WAL, and {@code used} while it is active.
+ */
     SLOT,
     /** A slot that keeps no WAL any more, its type, and why. */
     LOST_SLOT,
@@ -107,17 +109,21 @@ public record Inspection(
     LOGICAL_SLOT,
     /** An enabled subscription, its database, and the statement that disables it there. */
     SUBSCRIPTION,
-    /** Whose sessions no fence holds, and the statement that changes it. */
+    /**
+ * A role or database whose settings bypass a fence, and the statement that fixes it.
+ */
     UNHELD_ROLE,
-    /** Whose sessions a fence holds only while they keep to read-only, and that statement. */
+    /**
+ * A role or database that is fenced only by the read-only default, and the statement that fixes it.
+ */
     LOOSE_ROLE,
     /** From which byte of the WAL on a primary keeps it. */
     OLDEST_WAL,
     /** Up to which byte of the WAL a standby has it. */
     POSITION,
     /**
-     * A role by which the program or a standby signs in, and the day on which its password ends.
-     */
+ * A monitoring or replication role, and its password's expiry date.
+ */
     PASSWORD_END,
     /** The day on which the server's certificate ends. */
     CERTIFICATE,
@@ -126,23 +132,22 @@ public record Inspection(
     /** Its {@code primary_conninfo} lets it stream only from a host that a certificate names. */
     CHECKS_HOST,
     /**
-     * The host and the port, or {@code *}, of a line of the password file by which it streams; not
-     * told where the program may not read that.
-     */
+ * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
+ */
     PASSWORD_LINE,
-    /** No line of its pg_hba.conf lets anybody stream from another host. */
+    /**
+ * Its pg_hba.conf allows no replication from other hosts.
+ */
     STREAMS_TO_NOBODY,
     /**
-     * A line of its pg_hba.conf about replication from a host, in their order: the address, the
-     * netmask where that is a number, and how somebody signs in; empty where he is rejected.
-     */
+ * A pg_hba.conf replication entry, in file order: address, netmask and method (empty for reject).
+ */
     REPLICATION_RULE,
     /** A host from which clients are signed in to a primary. */
     CLIENT,
     /**
-     * A line of its pg_hba.conf about everybody else than the program, in the form of {@link
-     * #REPLICATION_RULE}.
-     */
+ * A pg_hba.conf entry for clients, in the form of {@link #REPLICATION_RULE}.
+ */
     CLIENT_RULE,
     /**
      * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut
@@ -159,9 +164,13 @@ public record Inspection(
     ARCHIVE_FAILURE,
     /** Why {@code primary_conninfo} cannot be turned towards another server. */
     UNREADABLE_UPSTREAM,
-    /** Another program that fails this server over, by what tells so, and how it is ordered to. */
+    /**
+ * Another failover manager, the evidence for it, and its command-line tool.
+ */
     MANAGER,
-    /** A {@link Hold}, as it stands there. */
+    /**
+ * The text of a {@link Hold}.
+ */
     HOLD
   }
 
@@ -180,7 +189,9 @@ public record Inspection(
     return refusal == null;
   }
 
-  /** True where nobody answered in time, or the connection broke (SQLSTATE class 08). */
+  /**
+ * Returns whether the connection timed out or broke (SQLSTATE class 08).
+ */
   public boolean unanswered() {
     return refusal != null && refusal.sqlState().startsWith("08");
   }
@@ -189,7 +200,9 @@ public record Inspection(
     return refusal != null && List.of(sqlStates).contains(refusal.sqlState());
   }
 
-  /** What it told of that kind. */
+  /**
+ * Returns the facts of that kind.
+ */
   public Stream<Fact> all(Kind kind) {
     return facts.stream().filter(fact -> fact.kind() == kind);
   }
@@ -209,7 +222,7 @@ public record Inspection(
    */
   String setting(String name) {
     if (!SETTINGS.contains(name)) {
-      throw new IllegalArgumentException(name + " is asked of no server: add it to SETTINGS");
+      throw new IllegalArgumentException(name + " is not queried; add it to SETTINGS");
     }
     return all(Kind.SETTING)
         .filter(fact -> fact.name().equals(name))
@@ -229,7 +242,9 @@ public record Inspection(
     return first(kind).map(Fact::name).filter(text -> !text.isEmpty()).map(Long::valueOf);
   }
 
-  /** Those of these rights that the program lacks. */
+  /**
+ * Returns those of the given privileges that the role lacks.
+ */
   Stream<NodeRight> missing(String... wanted) {
     return rights.stream()
         .filter(right -> !right.given() && List.of(wanted).contains(right.right()));

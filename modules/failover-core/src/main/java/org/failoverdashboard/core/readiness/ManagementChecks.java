@@ -14,7 +14,9 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/** Who acts on a cluster: this program, another one, or nobody. */
+/**
+ * Checks whether this installation, another one, or another tool manages the cluster.
+ */
 final class ManagementChecks {
   static final String WATCHED = "watched-only";
   static final String MANAGED = "managed-elsewhere";
@@ -27,12 +29,13 @@ final class ManagementChecks {
           new ReadinessCheck(
               WATCHED,
               FORBIDS_BOTH,
-              "no server lets the program promote it or change how it streams",
+              "the role may not promote or repoint any server",
               facts -> facts.acts().nobody() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
-              "This cluster is watched only: it is shown and reported, and the program never acts"
-                  + " on it.",
-              "Leave it so where somebody else fails it over, as with managed services; otherwise"
-                  + " give the program's user the role failover_act of docs/roles.sql.",
+              "This cluster is monitored only: Failover Dashboard has no privileges to"
++ " change it.",
+              "No action is needed if another system handles failover, as on a managed"
++ " service. Otherwise grant failover_act from docs/roles.sql to the"
++ " Failover Dashboard role.",
               null),
           new ReadinessCheck(
               MANAGED,
@@ -45,48 +48,48 @@ final class ManagementChecks {
                       .managers()
                       .map(found ->
                           Hit.everywhere(found.name() + " (" + found.value() + ")", found.more())),
-              "This cluster is watched only, since it is managed by {name}: two programs that fail"
-                  + " one cluster over undo each other, and rows are lost.",
-              "Go on to use {value}, and this program will show what it does; or end that other"
-                  + " program on every node, and this one acts half a minute later.",
+              "This cluster is monitored only, because it is managed by {name} and two"
++ " failover managers can cause data loss.",
+              "Keep using {value}, or stop that manager on every node. Failover"
++ " Dashboard takes over about 30 seconds after it stops.",
               null),
           new ReadinessCheck(
               PATRONI,
               FORBIDS_FAILOVER,
-              "the inventory says where the Patroni of the cluster takes orders",
+              "the cluster has a Patroni REST API address",
               facts -> patroni(facts).map(it -> Hit.everywhere("", "")),
-              "Patroni decides about this cluster: it replaces a lost primary by itself, and this"
-                  + " program hands it what is ordered here.",
-              "Leave it so. Should Patroni be gone for good, empty the field patroni of the"
-                  + " cluster: this program acts then.",
+              "Patroni handles failover for this cluster, and operations requested here"
++ " are forwarded to it.",
+              "No action is needed. If you have removed Patroni, clear the cluster's"
++ " patroni field so that Failover Dashboard takes over.",
               null),
           new ReadinessCheck(
               "patroni-undeclared",
               WORTH_KNOWING,
-              "Patroni fails the cluster over, and nobody said where it takes orders",
+              "Patroni manages the cluster, and its REST API address is not configured",
               facts ->
                   facts
                       .acts()
                       .managers()
                       .filter(found -> found.name().equals("Patroni"))
                       .map(found -> Hit.everywhere(facts.cluster().name(), "")),
-              "A switchover cannot be ordered here: Patroni decides, and nobody said where it takes"
-                  + " orders.",
-              "Add this line to {name} in the inventory, or fill in the field on its page: patroni:"
-                  + " https://{host}:8008. {host} stays as it is; docs/patroni.md says more.",
+              "A switchover cannot be requested here because the Patroni REST API"
++ " address is not configured.",
+              "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
++ " {host} as a literal placeholder. See docs/patroni.md.",
               null),
           new ReadinessCheck(
               "patroni-silent",
               FORBIDS_SWITCHOVER,
-              "no node's Patroni answers",
+              "Patroni responds on no node",
               facts ->
                   patroni(facts)
                       .flatMap(it -> Stream.ofNullable(it.silence()))
                       .map(why -> Hit.everywhere("", why)),
-              "Patroni does not answer: nothing can be ordered here, and nobody knows whether it"
-                  + " would replace a lost primary.",
-              "See whether it runs, and whether the field patroni of the cluster is right. What was"
-                  + " said: {value}.",
+              "Patroni is not responding, so operations cannot be requested here and"
++ " automatic failover may not work.",
+              "Check that Patroni is running and that the cluster's patroni field is"
++ " correct. Error: {value}.",
               null),
           new ReadinessCheck(
               "patroni-paused",
@@ -94,8 +97,8 @@ final class ManagementChecks {
               "Patroni is paused",
               facts ->
                   patroni(facts).filter(PatroniCluster::paused).map(it -> Hit.everywhere("", "")),
-              "Patroni is paused: a lost primary is replaced by nobody.",
-              "Resume the cluster here, or by patronictl resume, when the work is done.",
+              "Patroni is paused and will not replace a failed primary.",
+              "After the maintenance, resume the cluster here or with patronictl resume.",
               null),
           new ReadinessCheck(
               "patroni-not-paused",
@@ -106,41 +109,42 @@ final class ManagementChecks {
                       .filter(
                           it -> facts.cluster().paused() && !it.paused() && it.silence() == null)
                       .map(it -> Hit.everywhere("", "")),
-              "This cluster is paused here, and Patroni is not: it still replaces a primary that it"
-                  + " takes for lost.",
-              "Pause the cluster here once more, which pauses Patroni too; or resume it.",
+              "This cluster is paused here but not in Patroni, so Patroni can still"
++ " fail it over.",
+              "Pause the cluster here again, which also pauses Patroni, or resume it.",
               null),
           new ReadinessCheck(
               "patroni-member",
               LONG_WAY_BACK,
-              "Patroni says that a server does not run",
+              "Patroni reports that a server is not running",
               facts -> members(facts, it -> !it.well()),
-              "{node} is of no use now: Patroni calls it {value}.",
-              "See Patroni's log on its host; patronictl reinit copies a standby anew.",
+              "{node} is unavailable: its Patroni state is {value}.",
+              "Check the Patroni log on that host. Use patronictl reinit to rebuild a"
++ " standby.",
               null),
           new ReadinessCheck(
               "patroni-restart",
               WORTH_KNOWING,
               "Patroni says that a server has a restart pending",
               facts -> members(facts, Member::pendingRestart),
-              "{node} has changed settings that count only after a restart.",
-              "Restart it when that suits, the standbys first: patronictl restart --pending.",
+              "{node} has setting changes that require a restart.",
+              "Schedule a restart, standbys first: patronictl restart --pending.",
               null),
           new ReadinessCheck(
               HELD,
               FORBIDS_BOTH,
-              "another installation of this program acts on the cluster, as its servers say",
+              "the servers carry the ownership marker of another installation",
               facts ->
                   facts.acts().heldElsewhere().stream()
                       .map(hold ->
                           Hit.everywhere(
-                              hold.installation() + " with its observer " + hold.observer(),
+                              hold.installation() + ", instance " + hold.observer(),
                               facts.cluster().name())),
-              "This cluster is watched only, since another installation of this program acts on it:"
-                  + " {name}.",
-              "Leave it so where this one is a copy to try things with. Where the other one is"
-                  + " gone, or shall act no more: POST /api/v1/clusters/{value}/take-over. This one"
-                  + " acts then, and the other one watches.",
+              "This cluster is monitored only, because another installation of Failover"
++ " Dashboard manages it: {name}.",
+              "No action is needed if this is a test installation. To manage the"
++ " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
++ " other installation then only monitors it.",
               null),
           new ReadinessCheck(
               TAKEN,
@@ -148,9 +152,9 @@ final class ManagementChecks {
               "the cluster was taken over from another installation a moment ago",
               facts ->
                   facts.acts().title().fresh() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
-              "This cluster was taken over a moment ago: whoever acted on it before hears of that"
-                  + " within a minute, and until then it is watched only.",
-              "Wait until a minute and a half after the order.",
+              "This cluster was just taken over and is monitored only until the"
++ " previous installation has had time to notice.",
+              "Wait 90 seconds after the takeover.",
               null));
 
   private ManagementChecks() {}

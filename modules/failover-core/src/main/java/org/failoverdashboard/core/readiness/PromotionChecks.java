@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/** What keeps a standby from being promoted, or the rules from promoting one. */
+/**
+ * Checks for conditions that prevent the promotion of a standby.
+ */
 final class PromotionChecks {
   private static final String LOSS = "loss-not-allowed";
 
@@ -35,35 +37,35 @@ final class PromotionChecks {
                   facts.lost().rule().equals(LOSS)
                       ? Stream.of(Hit.everywhere(facts.lost().reason(), ""))
                       : Stream.empty(),
-              "Nobody would be promoted by itself: {name}.",
-              "Have commits wait for one of two standbys: Lose nothing, on the cluster's page in the"
-                  + " inventory. Or say in the policy how much may be lost, max_loss_bytes, such as"
-                  + " 16 MiB. Standbys that are away have to come back first.",
+              "Automatic failover would be refused: {name}.",
+              "Restore any unavailable standbys. Then enable synchronous replication on"
++ " the cluster's inventory page, or set the acceptable loss with"
++ " max_loss_bytes, for example 16 MiB.",
               null),
           new ReadinessCheck(
               "limits-below-primary",
               FORBIDS_BOTH,
               "a standby has a lower limit than its primary",
               facts -> facts.standbys().flatMap(standby -> lowerLimits(facts, standby)),
-              "{node} has less than its primary of {name}: it stops replaying, or does not start"
-                  + " again, and could not be promoted.",
-              "Raise it there, and restart {node}. Do not resume its replay before: that would shut"
-                  + " it down.",
+              "{node} has a lower {name} than the primary, so it stops replaying or"
++ " fails to start, and cannot be promoted.",
+              "Raise the setting and restart {node}. Do not resume replay first: that"
++ " shuts the server down.",
               "ALTER SYSTEM SET {name} = {value}"),
           new ReadinessCheck(
               "recovery-target",
               FORBIDS_BOTH,
-              "a standby has a recovery target, as a restore to a point in time leaves it",
+              "a standby has a recovery target, for example after point-in-time recovery",
               facts -> facts.standbys().flatMap(PromotionChecks::targets),
-              "{node} has {name} = {value}: it replays no further than that, and if it is promoted"
-                  + " before, it shuts down.",
-              "Take that away, and restart {node}: it replays on then. Do not resume its replay"
-                  + " before: that would promote it, beside the primary.",
+              "{node} has {name} = {value}: replay stops at that target, and an earlier"
++ " promotion shuts the server down.",
+              "Clear the setting and restart {node}. Do not resume replay first: that"
++ " promotes it and creates a second primary.",
               "ALTER SYSTEM SET {name} = ''"),
           new ReadinessCheck(
               "replay-paused",
               FORBIDS_BOTH,
-              "somebody paused the replay of a standby",
+              "WAL replay is paused on a standby",
               facts ->
                   facts
                       .standbys()
@@ -71,96 +73,97 @@ final class PromotionChecks {
                       .filter(standby -> targets(standby).findAny().isEmpty())
                       .filter(FollowerFindings::isPaused)
                       .map(standby -> Hit.on(standby, "", "")),
-              "{node} has its replay paused, and is not promoted.",
-              "Resume it. If its log speaks of insufficient parameter settings, raise those and"
-                  + " restart it instead: to resume would shut it down.",
+              "{node} has WAL replay paused and will not be promoted.",
+              "Resume replay. If the log reports insufficient parameter settings, raise"
++ " them and restart instead, because resuming would shut the server down.",
               "SELECT pg_wal_replay_resume()"),
           new ReadinessCheck(
               "slots-missing-synchronous",
               FORBIDS_BOTH,
-              "commits wait for standbys; another standby streams by a slot that a standby lacks,"
-                  + " and the program can neither make it nor let that one stream without",
+              "replication is synchronous, and a standby lacks another standby's slot"
++ " that can be neither created nor bypassed",
               facts ->
                   FollowerFindings.missingSlots(
                       facts, reader -> facts.synchronous() && FollowerFindings.isBound(reader)),
-              "{node} lacks the replication slot {name}: were it the primary, the standby of that"
-                  + " slot could not stream from it, and commits would wait.",
-              "Let the program's user make slots, and max_replication_slots leave room for them"
-                  + " there, which takes a restart: it keeps them on every node then.",
+              "{node} lacks the replication slot {name}: after its promotion, the"
++ " standby using that slot could not stream and commits would block.",
+              "Allow the Failover Dashboard role to create slots, and raise"
++ " max_replication_slots if needed (requires a restart). Slots are then"
++ " maintained on every node.",
               "{value}"),
           new ReadinessCheck(
               "not-followed-synchronous",
               FORBIDS_BOTH,
-              "commits wait for standbys, and none could stream from a standby that was promoted",
+              "replication is synchronous, and no standby could stream from a promoted"
++ " standby",
               facts -> facts.synchronous() ? FollowerFindings.notFollowed(facts) : Stream.empty(),
-              "{node} would be followed by nobody, were it the primary, and commits would wait:"
-                  + " {name}.",
+              "{node} would have no standbys after its promotion, so commits would"
++ " block: {name}.",
               "{value}",
               null),
           new ReadinessCheck(
               "restore-command-missing",
               FORBIDS_BOTH,
-              "the restore_command of a standby names a program that is not there",
+              "a standby's restore_command calls a missing executable",
               missingProgram("restore_command"),
-              "{node} would shut down as soon as its primary is lost: its restore_command calls"
-                  + " {value}, which is not there.",
-              "Put that program there, or take the command away, and reload (before PostgreSQL 14:"
-                  + " restart).",
+              "{node} would shut down when the primary fails: its restore_command calls"
++ " {value}, which does not exist.",
+              "Install the executable, or remove the command and reload (restart before"
++ " PostgreSQL 14).",
               "ALTER SYSTEM RESET restore_command" + RELOAD),
           new ReadinessCheck(
               "end-command-missing",
               FORBIDS_BOTH,
-              "the recovery_end_command of a standby names a program that is not there",
+              "a standby's recovery_end_command calls a missing executable",
               missingProgram("recovery_end_command"),
-              "{node} would shut down when it is promoted: its recovery_end_command calls {value},"
-                  + " which is not there.",
-              "Put that program there, or take the command away, and reload.",
+              "{node} would shut down on promotion: its recovery_end_command calls"
++ " {value}, which does not exist.",
+              "Install the executable, or remove the command and reload.",
               "ALTER SYSTEM RESET recovery_end_command" + RELOAD),
           new ReadinessCheck(
               "no-witness",
               FORBIDS_FAILOVER,
-              "standbys answer, and none receives WAL",
+              "standbys respond, but none receives WAL",
               facts ->
                   facts.primary().isPresent()
                           && facts.standbys().findAny().isPresent()
                           && facts.standbys().allMatch(it -> it.first(Kind.RECEIVER).isEmpty())
                       ? Stream.of(Hit.everywhere("", ""))
                       : Stream.empty(),
-              "No standby could tell whether the primary is dead: nobody would be promoted by"
-                  + " itself.",
-              "Have one stream from the primary; its log says why it does not.",
+              "No standby is streaming, so a primary failure could not be confirmed and"
++ " no automatic failover would start.",
+              "Restore streaming on at least one standby. Check its log for the cause.",
               null),
           new ReadinessCheck(
               "nobody-left",
               FORBIDS_BOTH,
-              "each standby that the rules would promote is barred by a row above",
+              "an earlier check blocks every candidate",
               CommitWaits::nobodyLeft,
-              "No standby could be promoted: something stands in the way at {name}.",
-              "Mend one of them, as said there.",
+              "No standby can be promoted: other findings block {name}.",
+              "Fix the findings of at least one standby.",
               null),
           new ReadinessCheck(
               "refused-by-rule",
               FORBIDS_FAILOVER,
-              "the rules would promote nobody, for another reason",
+              "the rules would refuse a failover for another reason",
               facts ->
                   facts.refusal().stream()
                       .filter(reason -> facts.cluster().nodes().size() > 1)
                       .filter(reason -> !facts.lost().rule().equals(LOSS))
                       .map(reason -> Hit.everywhere(reason, facts.lost().rule())),
-              "Nobody would be promoted: {name}.",
-              "The rule is {value}; docs/rules.md says what lifts it.",
+              "Automatic failover would be refused: {name}.",
+              "See rule {value} in docs/rules.md.",
               null),
           new ReadinessCheck(
               "automatic-failover-off",
               FORBIDS_FAILOVER,
-              "the policy leaves a failover to an operator",
+              "automatic failover is disabled in the policy",
               facts ->
                   facts.cluster().policy().automaticFailover() || facts.acts().notUs()
                       ? Stream.empty()
                       : Stream.of(Hit.everywhere("", "")),
-              "Nobody would be promoted by itself: automatic failover is switched off.",
-              "Switch it on in the policy, automatic_failover, once nothing else forbids a"
-                  + " failover.",
+              "Automatic failover is disabled.",
+              "Fix any blocking findings, then enable automatic_failover in the policy.",
               null));
 
   private PromotionChecks() {}

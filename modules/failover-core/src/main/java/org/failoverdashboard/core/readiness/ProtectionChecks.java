@@ -18,7 +18,9 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Response;
 import org.failoverdashboard.regions.api.postgres.QuorumList;
 
-/** Where the primary and its commits are less protected than one would think. Forbids nothing. */
+/**
+ * Advisory checks for gaps in availability and commit durability. They block nothing.
+ */
 final class ProtectionChecks {
   /** Where a setting comes from that is this user's or this database's, not the server's. */
   private static final Set<String> OF_ROLE = Set.of("user", "database", "database user");
@@ -28,23 +30,24 @@ final class ProtectionChecks {
           new ReadinessCheck(
               "control-database-beside",
               WORTH_KNOWING,
-              "the control database stands in the region of the primary, by FAILOVER_DB_REGION",
+              "the control database is in the primary's region (FAILOVER_DB_REGION)",
               facts ->
                   facts.snapshot().observations().primary().stream()
                       .map(primary -> primary.node().region())
                       .filter(region -> region.equals(facts.equipment().controlRegion()))
                       .map(region -> Hit.everywhere(region, "")),
-              "Were region {name} lost, nobody would be promoted by itself: the control database"
-                  + " stands there too, and without it no failover begins.",
-              "Move it to a region without a primary, or give it two synchronous standbys in"
-                  + " other places, as docs/foundations.md says. Until then promote a standby by hand when that"
-                  + " region is lost: clients are led there.",
+              "If region {name} fails, no automatic failover can start, because the"
++ " control database is there too.",
+              "Move the control database to a region without a primary, or give it two"
++ " synchronous standbys elsewhere; see docs/foundations.md. Until then,"
++ " promote a standby manually if the region fails. Clients are routed to"
++ " it.",
               null),
           new ReadinessCheck(
               "away-from-home",
               WORTH_KNOWING,
-              "the policy has a home, and a standby is in a region that it prefers to the"
-                  + " primary's",
+              "failback is enabled, and a standby is in a more preferred region than"
++ " the primary",
               facts ->
                   facts.cluster().policy().home().equals("never")
                       ? Stream.empty()
@@ -52,18 +55,19 @@ final class ProtectionChecks {
                           .standbys()
                           .filter(it -> facts.cluster().nearerHome().contains(it.node()))
                           .map(standby -> Hit.on(standby, standby.node().region(), "")),
-              "The primary is away from home: the policy prefers region {name}, where {node} is.",
-              "Order a switchover to {node} when it suits. Where the policy's home names hours,"
-                  + " that is done by itself then.",
+              "The primary is outside the preferred region {name}, where {node} runs.",
+              "Switch over to {node} when convenient. If the policy has a failback"
++ " window, this happens automatically.",
               null),
           new ReadinessCheck(
               "witness-by-cascade",
               WORTH_KNOWING,
-              "one standby streams from the primary, and all others behind it",
+              "one standby streams from the primary, and all others cascade from it",
               facts -> facts.onlyWitness().stream().map(witness -> Hit.on(witness, "", "")),
-              "{node} alone can tell whether the primary is dead: were both lost together, nobody"
-                  + " would be promoted before you order it.",
-              "Turn a standby behind it towards the primary, best one in another region.",
+              "{node} is the only standby that can confirm a primary failure: if both"
++ " fail together, a manual failover is required.",
+              "Point a cascading standby directly at the primary, preferably one in"
++ " another region.",
               null),
           new ReadinessCheck(
               "less-protected-after",
@@ -81,26 +85,28 @@ final class ProtectionChecks {
                                           Hit.on(
                                               standby, why, CommitWaits.protection(facts, primary)))
                                       .stream())),
-              "Were {node} the primary, less would be protected than today: {name}.",
-              "Give all nodes the same setting, which names all of them: none waits for itself.",
+              "If {node} is promoted, commits will be less protected: {name}.",
+              "Use the same setting on all nodes and list every node in it. A server"
++ " never waits for itself.",
               "{value}" + RELOAD),
           new ReadinessCheck(
               "waits-no-more",
               WORTH_KNOWING,
-              "the primary waits for no standby, a standby would wait as the primary, and as many as"
-                  + " it wants stream",
+              "the primary is asynchronous, although a standby has a synchronous"
++ " setting that enough streaming standbys satisfy",
               facts ->
                   facts.primary().stream()
                       .flatMap(primary -> CommitWaits.waitsNoMore(facts, primary)),
-              "{node} confirms commits that it alone holds, and {name} in its place would not: they"
-                  + " are lost if {node} dies.",
-              "If its commits went on without a standby for a while (commit-alone), have them wait"
-                  + " again: enough standbys stream.",
+              "{node} commits asynchronously, although {name} is configured for"
++ " synchronous replication: recent commits can be lost if {node} fails.",
+              "If synchronous replication was suspended (commit-alone), enable it"
++ " again. Enough standbys are streaming.",
               "ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD),
           new ReadinessCheck(
               "less-kept-after",
               WORTH_KNOWING,
-              "the primary archives its WAL, or lets others decode it, and a standby would not",
+              "WAL archiving or logical decoding is enabled on the primary but not on a"
++ " standby",
               facts ->
                   facts.primary().stream()
                       .flatMap(primary ->
@@ -109,9 +115,9 @@ final class ProtectionChecks {
                               .flatMap(standby ->
                                   FollowerFindings.lessKept(primary, standby)
                                       .map(what -> Hit.on(standby, what, "")))),
-              "Were {node} the primary, {name}.",
-              "Give it the archive_mode, archive_command and wal_level of the primary, and restart"
-                  + " it when that suits.",
+              "If {node} is promoted, {name}.",
+              "Copy archive_mode, archive_command and wal_level from the primary, and"
++ " schedule a restart.",
               null),
           new ReadinessCheck(
               "does-not-wait",
@@ -125,51 +131,51 @@ final class ProtectionChecks {
                               .exempt()
                               .map(owner ->
                                   Hit.on(primary, owner, CommitWaits.waitingAgain(owner)))),
-              "What {name} confirms on {node} does not wait for a standby's disk: a failover may lose"
-                  + " it.",
-              "Leave it so where that is meant; otherwise have it wait.",
+              "Commits of {name} on {node} do not wait for a standby to flush them, so"
++ " a failover may lose them.",
+              "If this is not intended, enable synchronous_commit for them.",
               "{value}"),
           new ReadinessCheck(
               "may-insist",
               WORTH_KNOWING,
-              "commits of a role or database wait for nobody, whatever the server says",
+              "a role or database turns synchronous commit off",
               ofPrimary(Kind.LOOSE_ROLE),
-              "A session with the settings of {name} that sets itself read-write goes on writing on"
-                  + " a fenced {node}: a switchover that sees one is undone.",
-              "See that those programs keep to default_transaction_read_only, or have their commits"
-                  + " wait during a switchover.",
+              "A session with the settings of {name} can switch to read-write and keep"
++ " writing on a fenced {node}, which makes a switchover roll back.",
+              "Make sure these applications do not override"
++ " default_transaction_read_only, or enable synchronous_commit for them"
++ " during a switchover.",
               "{value}"),
           new ReadinessCheck(
               "other-nodes",
               WORTH_KNOWING,
-              "commits wait for a standby by an order to lose nothing, and nodes were added or"
-                  + " deleted since",
+              "nodes were added or deleted after synchronous replication was enabled"
++ " with lose-nothing",
               facts -> outdatedList(facts).filter(_ -> !areTooFew(facts)),
-              "{node} has commits wait for the nodes of an earlier day, by its"
-                  + " synchronous_standby_names: {name}. A failover might be refused, since its"
-                  + " loss could not be excluded.",
-              "Order it again, which brings that list in line on every server: Lose nothing, on the"
-                  + " cluster's page in the inventory, or ./failover add {value} --lose-nothing"
-                  + " on.",
+              "{node} has an outdated synchronous_standby_names: {name}. A failover may"
++ " be refused because data loss cannot be ruled out.",
+              "Enable synchronous replication again to update every server: on the"
++ " cluster's inventory page, or with ./failover add {value} --lose-nothing"
++ " on.",
               null),
           new ReadinessCheck(
               "too-few-nodes",
               WORTH_KNOWING,
-              "commits wait for a standby by an order to lose nothing, and fewer than three nodes"
-                  + " are left that may lead",
+              "fewer than three promotable nodes remain after synchronous replication"
++ " was enabled with lose-nothing",
               facts -> outdatedList(facts).filter(_ -> areTooFew(facts)),
-              "{node} has commits wait for the nodes of an earlier day, by its"
-                  + " synchronous_standby_names: {name}. A failover might be refused, since its"
-                  + " loss could not be excluded, and writes stop while no standby is there.",
-              "Add a node and order it again, or have commits wait no more: Give back what was there"
-                  + " before, on the cluster's page in the inventory, or ./failover add {value}"
-                  + " --lose-nothing off. A list that somebody set by hand stays then: ALTER SYSTEM"
-                  + " RESET synchronous_standby_names on every server, the primary first.",
+              "{node} has an outdated synchronous_standby_names: {name}. A failover may"
++ " be refused because data loss cannot be ruled out, and writes block"
++ " while no standby is available.",
+              "Add a node and enable synchronous replication again. Or restore the"
++ " previous settings on the cluster's inventory page, or with ./failover"
++ " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
++ " SYSTEM RESET synchronous_standby_names on every server, primary first.",
               null),
           new ReadinessCheck(
               "other-name",
               WORTH_KNOWING,
-              "commits wait for standbys, and one streams under a name that is not among theirs",
+              "replication is synchronous, and a standby's application_name is not listed",
               facts ->
                   facts
                       .standbys()
@@ -182,15 +188,16 @@ final class ProtectionChecks {
                                   receiver -> !CommitWaits.mayBeWaitedFor(facts, receiver.name()))
                               .map(receiver ->
                                   Hit.on(standby, receiver.name(), standby.node().name()))),
-              "{node} streams as {name}, which synchronous_standby_names does not list: no commit"
-                  + " waits for it, and what it holds proves nothing.",
-              "Name it there on all nodes, or put application_name={value} into its"
-                  + " primary_conninfo, beside all that stands there.",
+              "{node} streams as {name}, which synchronous_standby_names does not list,"
++ " so it may lack acknowledged commits.",
+              "Add that name to the setting on all nodes, or add"
++ " application_name={value} to its primary_conninfo.",
               null),
           new ReadinessCheck(
               "read-only-role",
               WORTH_KNOWING,
-              "the program's own user has a read-only default",
+              "the Failover Dashboard role or its database sets"
++ " default_transaction_read_only",
               facts ->
                   facts.primary().stream()
                       .flatMap(server ->
@@ -199,15 +206,16 @@ final class ProtectionChecks {
                               .filter(fact -> fact.name().equals("default_transaction_read_only"))
                               .filter(fact -> OF_ROLE.contains(fact.more()))
                               .map(fact -> Hit.on(server, owner(server, fact), fact.value()))),
-              "On {node} the program's sessions have default_transaction_read_only = {value} by a"
-                  + " setting of their own: what the server has itself is not seen by them.",
-              "Take it away from the program's user, or from its database.",
+              "On {node}, a role or database setting gives monitoring sessions"
++ " default_transaction_read_only = {value}, which hides the server-wide"
++ " value.",
+              "Remove the setting from the Failover Dashboard role or its database.",
               "ALTER {name} RESET default_transaction_read_only"),
           new ReadinessCheck(
               "silence-waits",
               WORTH_KNOWING,
-              "commits of clients wait for no quorum of standbys, and the policy leaves a silent"
-                  + " primary to an operator",
+              "no synchronous quorum can fence the primary, and the policy only alerts"
++ " when it is unresponsive",
               facts ->
                   facts.lost().outcome() == Outcome.FAIL_OVER
                           && facts.primary().isPresent()
@@ -216,15 +224,17 @@ final class ProtectionChecks {
                           .flatMap(loss -> loss.whyUnstopped().stream())
                           .map(why -> Hit.everywhere(why, ""))
                       : Stream.empty(),
-              "Were the primary's whole host or region to fall silent, nobody would be promoted by"
-                  + " itself, since it may still serve clients: {name}.",
-              "Have all commits wait for standbys that are named and answer, or set"
-                  + " on_silence_without_quorum to fail_over in the policy.",
+              "An unresponsive primary would not be failed over automatically, because"
++ " it may still be serving clients: {name}.",
+              "Use synchronous replication with named, reachable standbys for all"
++ " commits, or set on_silence_without_quorum to fail_over in the policy.",
               null));
 
   private ProtectionChecks() {}
 
-  /** Whose a setting is that is not the server's, as ALTER names him. */
+  /**
+ * Returns the role or database that owns the setting, in ALTER syntax.
+ */
   private static String owner(Inspection server, Fact setting) {
     String role = "ROLE " + server.first(Kind.SERVER).map(Fact::more).orElse("");
     String database = "DATABASE " + server.first(Kind.DATABASE).map(Fact::name).orElse("");
@@ -235,7 +245,9 @@ final class ProtectionChecks {
     };
   }
 
-  /** Where this program had commits wait, and not for the nodes of today. */
+  /**
+ * Finds a generated synchronous standby list that no longer matches the nodes.
+ */
   private static Stream<Hit> outdatedList(ClusterFacts facts) {
     return facts.primary().stream()
         .flatMap(primary ->
@@ -244,13 +256,17 @@ final class ProtectionChecks {
                 .map(what -> Hit.on(primary, what, primary.node().address().toString())));
   }
 
-  /** Whether the nodes of today are too few for the order to be given again. */
+  /**
+ * Returns whether too few nodes remain to enable synchronous replication again.
+ */
   private static boolean areTooFew(ClusterFacts facts) {
     return facts.primary().stream()
         .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumList.FEWEST_STANDBYS);
   }
 
-  /** Those that may lead, and the one that does. */
+  /**
+ * Returns the primary and the promotable nodes.
+ */
   private static Set<String> today(ClusterFacts facts, Node primary) {
     return facts.cluster().nodes().stream()
         .filter(node -> node.promotion() != Promotion.NEVER || node.equals(primary))
@@ -260,8 +276,8 @@ final class ProtectionChecks {
 
   private static Stream<String> difference(Set<String> listed, Set<String> today) {
     return Stream.concat(
-        without(today, listed).map(name -> name + " is not in it"),
-        without(listed, today).map(name -> name + " is, and may not take over"));
+        without(today, listed).map(name -> name + " is not listed"),
+        without(listed, today).map(name -> name + " is listed but cannot be promoted"));
   }
 
   private static Stream<String> without(Set<String> all, Set<String> others) {

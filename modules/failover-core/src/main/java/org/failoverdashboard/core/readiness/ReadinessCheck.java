@@ -16,15 +16,13 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One row of the table of checks. In its sentences and its statement {@code {node}} stands for the
- * server, {@code {name}} and {@code {value}} for what was found there.
- *
- * @param id stable; findings, events and metrics carry it
- * @param when the condition in words
- * @param hits what the condition finds
- * @param consequence what would happen
+ * One readiness check: a condition and the finding it produces. In its texts, {@code {node}} is the server, and {@code {name}} and {@code {value}} are what was found.
+ * @param id stable; used in findings, events and metrics
+ * @param when the condition, for the manual
+ * @param hits evaluates the condition
+ * @param consequence the impact; starts with the node name if the check blocks a standby
  * @param remedy what to do
- * @param statement run on the server it is about; null when none does it
+ * @param statement SQL to run on that server; null if there is none
  */
 record ReadinessCheck(
     String id,
@@ -38,9 +36,8 @@ record ReadinessCheck(
   static final String RELOAD = ";\nSELECT pg_reload_conf()";
 
   /**
-   * A standby that starts, or replays on, with less than its primary had could not hold what the
-   * primary's transactions hold (PostgreSQL manual, 26.4.3 "Administrator's Overview").
-   */
+ * Settings that must be at least as high on a standby as on its primary (PostgreSQL manual, 26.4.3 "Administrator's Overview").
+ */
   static final List<String> LIMITS =
       List.of(
           "max_connections",
@@ -104,7 +101,9 @@ record ReadinessCheck(
     return found.stream().map(part).distinct().collect(joining(", "));
   }
 
-  /** A primary that is dead is not asked: what is wrong with it hinders a switchover only. */
+  /**
+ * A failover does not need the primary, so a problem there blocks only a switchover.
+ */
   private Severity severityOf(ClusterFacts facts, Hit hit) {
     boolean ofPrimary =
         hit.node().filter(node -> node.id().equals(facts.cluster().primary())).isPresent();

@@ -12,9 +12,7 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 
 /**
- * The checks that tell whether the program could act now. Every row is tried; docs/readiness.md is
- * drawn from them. Another check is another row in the class of its subject; one that bars a
- * standby stands above {@code nobody-left}, which counts those.
+ * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that blocks a standby must come before {@code nobody-left}, which counts such findings.
  */
 public final class ReadinessTable {
   private static final Set<String> WHY_WATCHED =
@@ -39,18 +37,19 @@ public final class ReadinessTable {
 
   private ReadinessTable() {}
 
-  /** The id of every check there is. */
+  /**
+ * Returns the ids of all checks.
+ */
   public static List<String> ids() {
     return ROWS.stream().map(ReadinessCheck::id).toList();
   }
 
   /**
-   * What stands in the way now.
-   *
-   * @param snapshot of the cluster as it is
-   * @param acts each node of the cluster, whether or not it answered
-   * @param askedAt by the wall clock
-   */
+ * Evaluates every check.
+ * @param snapshot the cluster's current state
+ * @param acts the inspection of every node, including failed ones
+ * @param askedAt wall-clock time of the inspection
+ */
   public static Readiness of(
       Snapshot snapshot, Equipment equipment, WhoActs acts, Instant askedAt) {
     ClusterFacts facts = ClusterFacts.of(snapshot, equipment, acts);
@@ -67,7 +66,9 @@ public final class ReadinessTable {
         facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList());
   }
 
-  /** What would hinder the program means nothing where it does nothing. */
+  /**
+ * Returns whether the check also applies to a cluster that is only monitored.
+ */
   private static boolean ofWatched(ReadinessCheck row) {
     return WHY_WATCHED.contains(row.id())
         || row.id().startsWith(ManagementChecks.PATRONI)

@@ -17,14 +17,16 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/** What keeps standbys and the old primary from following a new primary. */
+/**
+ * Checks that the standbys and the former primary could follow a new primary.
+ */
 final class RejoinChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
           new ReadinessCheck(
               "wal-gone",
               LONG_WAY_BACK,
-              "a standby receives nothing, and its primary does not keep the WAL that it lacks",
+              "a standby is not streaming, and the primary has removed WAL that it needs",
               facts ->
                   facts
                       .standbys()
@@ -33,29 +35,30 @@ final class RejoinChecks {
                               && !standby.setting("restore_command").equals("true"))
                       .filter(standby -> FollowerFindings.lacksGoneWal(facts, standby))
                       .map(standby -> Hit.on(standby, "", "")),
-              "{node} lacks WAL that its primary does not keep any more: it cannot catch up.",
-              "Copy it anew from the primary, and have it stream by a replication slot.",
+              "{node} cannot catch up: the primary has removed WAL that it needs.",
+              "Rebuild it from a new base backup, and use a replication slot.",
               null),
           new ReadinessCheck(
               "slots-missing",
               LONG_WAY_BACK,
-              "another standby streams by a slot that a standby lacks, and the program cannot make"
-                  + " it; no commit would wait for that",
+              "a standby lacks another standby's slot that cannot be created; commits"
++ " would not block",
               facts ->
                   FollowerFindings.missingSlots(
                       facts, reader -> !facts.synchronous() || !FollowerFindings.isBound(reader)),
-              "{node} lacks the replication slot {name}: were it the primary, the standby of that"
-                  + " slot would stream from it without one, or not at all.",
-              "Let the program's user make slots, and max_replication_slots leave room for them"
-                  + " there, which takes a restart: it keeps them on every node then.",
+              "{node} lacks the replication slot {name}: after its promotion, the"
++ " standby using that slot would stream without a slot or not at all.",
+              "Allow the Failover Dashboard role to create slots, and raise"
++ " max_replication_slots if needed (requires a restart). Slots are then"
++ " maintained on every node.",
               "{value}"),
           new ReadinessCheck(
               "not-followed",
               LONG_WAY_BACK,
-              "no standby could stream from another one that was promoted; no commit would wait for"
-                  + " that",
+              "replication is asynchronous, and no standby could stream from a promoted"
++ " standby",
               facts -> facts.synchronous() ? Stream.empty() : FollowerFindings.notFollowed(facts),
-              "{node} would be followed by nobody, were it the primary: {name}.",
+              "{node} would have no standbys after its promotion: {name}.",
               "{value}",
               null),
           new ReadinessCheck(
@@ -64,19 +67,18 @@ final class RejoinChecks {
               "a standby that may be promoted has no line in its pg_hba.conf for the address from"
                   + " which another one streams",
               ReplicationRules::refusals,
-              "{node} would not let {name} stream from it, were it the primary.",
-              "Add the line for replication that the primary has for {value}, and reload.",
+              "{node} would reject replication connections from {name} after its promotion.",
+              "Copy the primary's pg_hba.conf replication entry for {value} and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "no-password-line",
               LONG_WAY_BACK,
-              "the password file by which a standby streams has no line for another node that may"
-                  + " lead",
+              "a standby's password file has no entry for another promotable node",
               FollowerFindings::withoutPassword,
-              "{node} could not stream from {name}, were that one the primary: the password file by"
-                  + " which it signs in has no line for {value}.",
-              "Add one to that file on {node}, as it has for the primary, or one with * as its host"
-                  + " and port. It is read anew at each sign-in.",
+              "{node} could not stream from {name} after a failover: its password file"
++ " has no entry for {value}.",
+              "Add an entry to the password file on {node}, or use * as host and port."
++ " No reload is needed.",
               null),
           new ReadinessCheck(
               "timeline-fixed",
@@ -96,19 +98,20 @@ final class RejoinChecks {
               LONG_WAY_BACK,
               "a standby that may be promoted has a higher limit than another server",
               RejoinChecks::limitsAbove,
-              "Were a standby with more of {name} promoted, {node} would stop replaying, or not"
-                  + " start as a standby.",
-              "Raise it there too, and restart {node} when that suits"
-                  + " (a primary with the cluster paused).",
+              "If a standby with a higher {name} is promoted, {node} will stop"
++ " replaying or fail to start as a standby.",
+              "Raise the setting and schedule a restart of {node}. Pause the cluster"
++ " before restarting a primary.",
               "ALTER SYSTEM SET {name} = {value}"),
           new ReadinessCheck(
               "shared-slot",
               LONG_WAY_BACK,
-              "two standbys stream by slots of one name, each from another server",
+              "two standbys use the same slot name on different servers",
               RejoinChecks::sharedSlots,
-              "{node} streams by a slot {name}, and so does another standby: were they to follow"
-                  + " one primary, only one of them could use it there.",
-              "Make the slot {value} on the server that it streams from, and name it on {node}.",
+              "{node} shares the slot name {name} with another standby, so only one of"
++ " them could stream from a new primary.",
+              "Create the slot {value} on its upstream server, and set"
++ " primary_slot_name on {node}.",
               "ALTER SYSTEM SET primary_slot_name = '{value}'" + RELOAD),
           new ReadinessCheck(
               "no-rewind",
@@ -120,10 +123,10 @@ final class RejoinChecks {
                           server.setting("wal_log_hints").equals("off")
                               && server.setting("data_checksums").equals("off"))
                       .map(server -> Hit.on(server, "", "")),
-              "After a failover or a switchover {node} would need a whole new copy: pg_rewind"
-                  + " refuses a server without wal_log_hints or checksums.",
-              "Switch wal_log_hints on, on the standbys as well, and restart it when that suits:"
-                  + " with the cluster paused, or the restart is failed over.",
+              "After a failover or switchover, {node} would need a new base backup:"
++ " pg_rewind requires wal_log_hints or data checksums.",
+              "Enable wal_log_hints on all nodes and schedule a restart. Pause the"
++ " cluster first, so that the restart cannot trigger a failover.",
               "ALTER SYSTEM SET wal_log_hints = on"),
           // PostgreSQL's libpq_source.c, init_libpq_conn.
           new ReadinessCheck(
@@ -135,32 +138,32 @@ final class RejoinChecks {
                       .standbys()
                       .filter(standby -> standby.setting("full_page_writes").equals("off"))
                       .map(standby -> Hit.on(standby, "", "")),
-              "Were {node} the primary, the old one would need a whole new copy: pg_rewind takes"
-                  + " nothing from a server with full_page_writes off.",
-              "Switch it on there; or leave it off where a new copy is quick, and the file system"
-                  + " tears no pages.",
+              "If {node} is promoted, the former primary will need a new base backup:"
++ " pg_rewind requires full_page_writes on its source.",
+              "Enable full_page_writes, unless base backups are quick and the file"
++ " system prevents torn pages.",
               "ALTER SYSTEM SET full_page_writes = on" + RELOAD),
           new ReadinessCheck(
               "no-rejoin-command",
               LONG_WAY_BACK,
-              "no command is set that makes an old primary a standby again",
+              "no rejoin command is configured",
               facts ->
                   facts.equipment().rejoins() || facts.cluster().nodes().size() == 1
                       ? Stream.empty()
                       : Stream.of(Hit.everywhere("", "")),
-              "An old primary stays out of use until somebody makes it a standby by hand.",
+              "A former primary must be rejoined as a standby manually.",
               "Set FAILOVER_REJOIN_COMMAND, see docs/rejoin.md.",
               null),
           new ReadinessCheck(
               "rejoins-uncounted",
               LONG_WAY_BACK,
-              "commits wait for a node by another name than its own, which the command that makes"
-                  + " an old primary a standby is not told",
+              "a node's synchronous standby name differs from its node name, and the"
++ " rejoin command does not receive it",
               RejoinChecks::rejoinsUncounted,
-              "Once it was replaced, {node} would come back as {node}, and no commit would count"
-                  + " it: they wait for {name}.",
-              "Add the placeholder application_name to FAILOVER_REJOIN_COMMAND, and have the script"
-                  + " that it calls take it: see docs/rejoin.md.",
+              "After a failover, {node} would rejoin under its node name and not count"
++ " as synchronous: commits wait for {name}.",
+              "Add the application_name placeholder to FAILOVER_REJOIN_COMMAND and use"
++ " it in the script. See docs/rejoin.md.",
               null));
 
   private RejoinChecks() {}
@@ -195,7 +198,9 @@ final class RejoinChecks {
         });
   }
 
-  /** Whoever has a slot of his own name keeps it. */
+  /**
+ * A standby keeps a slot that is named after it.
+ */
   private static Stream<Hit> sharedSlots(ClusterFacts facts) {
     Map<String, List<Inspection>> readers =
         facts

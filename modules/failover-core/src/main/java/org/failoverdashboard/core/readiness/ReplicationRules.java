@@ -11,16 +11,19 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.Network;
 
 /**
- * Whom a standby would let in, to stream from it or as a client. The first line of pg_hba.conf that
- * fits decides, and without one nobody is let in (PostgreSQL manual, 20.1 "The pg_hba.conf File").
+ * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first matching entry decides, and no match means rejection (PostgreSQL manual, 20.1 "The pg_hba.conf File").
  */
 final class ReplicationRules {
-  /** Of a pool of clients a few say enough. */
+  /**
+ * The most client addresses listed in one finding.
+ */
   private static final int SHOWN = 5;
 
   private ReplicationRules() {}
 
-  /** The standbys that may lead, each with those that it would refuse, and from where they come. */
+  /**
+ * Finds candidates that would reject another standby.
+ */
   static Stream<Hit> refusals(ClusterFacts facts) {
     return facts
         .standbys()
@@ -48,9 +51,8 @@ final class ReplicationRules {
   }
 
   /**
-   * The standbys that may lead, each with the hosts of today's clients that it would refuse: a
-   * matter of the whole cluster where the next primary refuses all of them.
-   */
+ * Finds candidates that would reject current clients. The finding is cluster-wide if the first candidate rejects all of them.
+ */
   static Stream<Hit> clientsRefused(ClusterFacts facts) {
     List<String> clients =
         facts.primary().stream()
@@ -93,7 +95,9 @@ final class ReplicationRules {
         .toList();
   }
 
-  /** Where all are on one host nothing is known of how they would come from another. */
+  /**
+ * A loopback address says nothing about connections between hosts, so it is accepted.
+ */
   private static boolean admits(List<Fact> rules, String address) {
     Optional<Fact> first = rules.stream().filter(rule -> mayCover(rule, address)).findFirst();
     return Network.isLoopback(address) || first.filter(rule -> !rejects(rule)).isPresent();
@@ -103,7 +107,9 @@ final class ReplicationRules {
     return rule.more().isEmpty();
   }
 
-  /** Whom a host name or {@code samenet} means only the server knows: it is taken to let him in. */
+  /**
+ * Only the server can resolve a host name or {@code samenet}, so such an entry is assumed to allow access.
+ */
   private static boolean mayCover(Fact rule, String address) {
     if (rule.value().isEmpty()) {
       return rule.name().equals("all") || !rejects(rule);

@@ -11,15 +11,16 @@ import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
-/** What forbids a switchover, though it would not stop a failover. */
+/**
+ * Checks for conditions that block a switchover but not a failover.
+ */
 final class SwitchoverChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
           new ReadinessCheck(
               "subscription",
               FORBIDS_SWITCHOVER,
-              "the primary takes in rows from another cluster by an enabled subscription, of"
-                  + " PostgreSQL's own or of pglogical or spock",
+              "the primary has an enabled subscription (built-in, pglogical or spock)",
               facts ->
                   facts.primary().stream()
                       .flatMap(server ->
@@ -30,14 +31,16 @@ final class SwitchoverChecks {
                                       server,
                                       found.name() + " in database " + found.value(),
                                       found.more()))),
-              "{node} subscribes to another cluster, and would go on confirming rows that the new"
-                  + " primary lacks: they would be lost for good ({name}).",
-              "Disable it there before a switchover; afterwards enable it on the new primary.",
+              "{node} has an enabled subscription ({name}) that would keep confirming"
++ " rows during a switchover, and those rows would be lost.",
+              "Disable the subscription before a switchover, and enable it on the new"
++ " primary afterwards.",
               "{value}"),
           new ReadinessCheck(
               "superuser-session",
               FORBIDS_SWITCHOVER,
-              "a superuser is signed in to the primary, and the program is none",
+              "a superuser is connected to the primary, and the Failover Dashboard role"
++ " is not a superuser",
               facts ->
                   facts.primary().stream()
                       .filter(
@@ -48,33 +51,35 @@ final class SwitchoverChecks {
                               .map(found ->
                                   Hit.on(
                                       server,
-                                      found.name() + " by " + found.value(),
+                                      found.name() + " via " + found.value(),
                                       found.more()))),
-              "{node} has sessions of superusers, which the program cannot end: {name}. They could"
-                  + " go on writing, so no switchover begins.",
-              "End them before, as a superuser, or have those programs sign in as somebody less.",
+              "{node} has superuser sessions that Failover Dashboard cannot terminate:"
++ " {name}. They could keep writing during a switchover.",
+              "Terminate them as a superuser, or have those applications use a role"
++ " that is not a superuser.",
               "SELECT pg_terminate_backend({value})"),
           new ReadinessCheck(
               "unheld-role",
               FORBIDS_SWITCHOVER,
               "a role or database turns off both read-only and waiting for standbys",
               ofPrimary(Kind.UNHELD_ROLE),
-              "{node} would go on acknowledging sessions with the settings of {name} while it is"
-                  + " fenced: what they write would be lost.",
-              "Take one of the two settings away.",
+              "{node} would keep accepting writes from sessions with the settings of"
++ " {name} while fenced, and those writes would be lost.",
+              "Remove the override of default_transaction_read_only or of"
++ " synchronous_commit.",
               "{value}"),
           new ReadinessCheck(
               "no-wal",
               FORBIDS_SWITCHOVER,
-              "a standby answers and receives no WAL",
+              "a standby responds but receives no WAL",
               facts ->
                   facts
                       .standbys()
                       .filter(standby -> standby.first(Kind.RECEIVER).isEmpty())
                       .map(standby -> Hit.on(standby, "", "")),
-              "{node} receives no WAL: it lacks what is written now.",
-              "Its log says why. See its primary_conninfo, its slot, and whether the WAL that it"
-                  + " wants is still there.",
+              "{node} receives no WAL and is falling behind.",
+              "Check its log, its primary_conninfo, its slot, and whether the primary"
++ " still has the WAL that it needs.",
               "SELECT name, setting FROM pg_settings WHERE name LIKE 'primary%'"),
           new ReadinessCheck(
               "cascaded",
@@ -89,9 +94,9 @@ final class SwitchoverChecks {
                               .all(Kind.RECEIVER)
                               .map(from ->
                                   Hit.on(standby, from.value() + " port " + from.more(), ""))),
-              "{node} streams from another standby, {name}, which a switchover cuts first: it would"
-                  + " wait for WAL that cannot come.",
-              "Switch over to a standby of the primary, or turn {node} towards the primary before.",
+              "{node} streams from another standby, {name}, which a switchover detaches"
++ " first, so it would not receive the final WAL.",
+              "Switch over to a direct standby, or point {node} at the primary first.",
               null),
           new ReadinessCheck(
               "delayed",
@@ -106,9 +111,9 @@ final class SwitchoverChecks {
                               standby,
                               Long.toString(standby.number("recovery_min_apply_delay") / 1000),
                               "")),
-              "{node} replays {name} seconds late: before it could take writes it would have to"
-                  + " replay all of that.",
-              "Leave it so where the delay is wanted; otherwise take it away.",
+              "{node} has a replay delay of {name} seconds and must catch up before it"
++ " can accept writes.",
+              "If the delay is not intended, remove it.",
               "ALTER SYSTEM SET recovery_min_apply_delay = 0" + RELOAD),
           new ReadinessCheck(
               "replay-held-up",
@@ -119,9 +124,9 @@ final class SwitchoverChecks {
                       .standbys()
                       .flatMap(standby ->
                           heldUp(standby).stream().map(wait -> Hit.on(standby, wait, ""))),
-              "{node} does not get on with its replay ({name}): before it could take writes it"
-                  + " would have to.",
-              "End the query that holds it up, or see what restore_command does.",
+              "{node} has stalled WAL replay ({name}) and must catch up before it can"
++ " accept writes.",
+              "Terminate the conflicting query, or check restore_command.",
               "SELECT pid, usename, application_name, query_start, query FROM pg_stat_activity"
                   + " WHERE backend_type = 'client backend' ORDER BY xact_start"));
 

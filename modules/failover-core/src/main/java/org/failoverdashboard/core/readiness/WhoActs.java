@@ -14,12 +14,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may act on the servers of a cluster, by what they say: two that do undo each other, whoever
- * of them is right.
- *
- * @param title of this installation
- * @param patroni what the Patroni says that is declared to decide about the cluster; null where
- *     none is
+ * Determines from the server inspections which installation or tool manages a cluster. Two managers would undo each other's changes.
+ * @param title this installation's ownership record
+ * @param patroni the state reported by the configured Patroni; null if there is none
  */
 public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCluster patroni) {
   public WhoActs {
@@ -27,9 +24,8 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
-   * What was known before, where nobody answered now: whoever acted on the servers has not left for
-   * that. A busy machine may be late, in the very restart that the other one has ordered.
-   */
+ * Keeps the previously known owner if no server responded. The servers may be in a restart that the owner requested.
+ */
   public WhoActs since(Optional<WhoActs> last) {
     if (last.isEmpty() || answered().findAny().isPresent()) {
       return this;
@@ -51,21 +47,27 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return servers.stream().filter(Inspection::answered);
   }
 
-  /** Managed services let nobody do either, and so do the rights of {@code failover_watch}. */
+  /**
+ * Returns whether the role may neither promote nor repoint, as on managed services or with {@code failover_watch}.
+ */
   boolean nobody() {
     return answered().findAny().isPresent()
         && answered()
             .allMatch(server -> server.missing("promote", "set-primary-conninfo").count() == 2);
   }
 
-  /** Other programs for the same purpose, but a Patroni that takes orders. */
+  /**
+ * Returns other failover managers, unless Patroni is configured.
+ */
   Stream<Fact> managers() {
     return patroni == null
         ? servers.stream().flatMap(server -> server.all(Kind.MANAGER))
         : Stream.empty();
   }
 
-  /** The hold that counts; empty where none was left. */
+  /**
+ * Returns the effective ownership marker, if any.
+ */
   private Optional<Hold> held() {
     return servers.stream().flatMap(WhoActs::holds).max(Hold.LATEST);
   }
@@ -74,19 +76,25 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return server.all(Kind.HOLD).flatMap(fact -> Hold.parse(fact.name()).stream());
   }
 
-  /** Another installation's, which no order of this one came after. */
+  /**
+ * Returns another installation's marker, unless this one has taken over since.
+ */
   Optional<Hold> heldElsewhere() {
     return held()
         .filter(hold -> !hold.installation().equals(title.installation()))
         .filter(hold -> hold.taken() >= title.taken());
   }
 
-  /** Whether the hold that counts is this installation's. */
+  /**
+ * Returns whether the effective marker belongs to this installation.
+ */
   public boolean heldHere() {
     return held().filter(hold -> hold.installation().equals(title.installation())).isPresent();
   }
 
-  /** Whether this installation has to leave them alone. */
+  /**
+ * Returns whether this installation must not change the servers.
+ */
   boolean notUs() {
     return title.fresh() || others();
   }
@@ -99,9 +107,8 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
-   * Those on which a setting may be written to see whether that works: this installation acts on
-   * the cluster, and nobody is at its servers now.
-   */
+ * Returns the servers on which ALTER SYSTEM may be tested: they are owned here and no operation is running.
+ */
   public List<Inspection> atRest() {
     boolean fenced =
         answered()
@@ -111,18 +118,19 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return rests ? answered().filter(server -> !server.node().maintenance()).toList() : List.of();
   }
 
-  /** The number of an order that takes the cluster over; empty where nobody else holds it. */
+  /**
+ * Returns the number of the next takeover; empty if no other installation owns the cluster.
+ */
   public Optional<Integer> toTakeOver() {
     return heldElsewhere().map(hold -> hold.taken() + 1);
   }
 
   /**
-   * What this installation has to write on the primary; empty where it stands there, or may not.
-   * Who only watches takes the cluster from nobody.
-   */
+ * Returns the marker to write on the primary; empty if it is current or not allowed. Monitoring alone never claims a cluster.
+ */
   public Optional<Hold> toLeave(Cluster cluster, String observer) {
-    // Taken by an order that the control database may have forgotten: the number never goes down,
-    // or whoever held the cluster before would take it for his again.
+    // The control database may have lost a takeover. The number must not decrease, or the
+// previous owner would resume managing the cluster.
     int taken =
         held()
             .filter(hold -> hold.installation().equals(title.installation()))
@@ -141,7 +149,9 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return stands || !acts || others() ? Optional.empty() : Optional.of(own);
   }
 
-  /** All that stands on a node, as text in order. */
+  /**
+ * Returns all markers on a node, sorted, one per line.
+ */
   public String holdsOn(Node node) {
     return answered()
         .filter(server -> server.node().id().equals(node.id()))
@@ -152,10 +162,8 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
-   * The server that this installation published last, in a later term than its records know, since
-   * the control database lost that. Old primaries name earlier terms; where one that was promoted a
-   * moment ago still names the same as the one before it, that one is fenced.
-   */
+ * Returns the server that was published in a later term than the control database knows, after that lost data. Of two with the same term, the unfenced one wins.
+ */
   public Optional<Inspection> publishedLater(Cluster cluster) {
     Comparator<Inspection> latest =
         Comparator.<Inspection>comparingLong(server -> termOn(server, cluster))
@@ -170,7 +178,9 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return two ? Optional.empty() : later.stream().findFirst();
   }
 
-  /** In which term this installation published it, as it says itself; 0 where it does not. */
+  /**
+ * Returns the term in this installation's marker on that server; 0 if there is none.
+ */
   public long termOn(Inspection server, Cluster cluster) {
     return holds(server)
         .filter(hold -> hold.installation().equals(title.installation()))

@@ -6,7 +6,9 @@ import java.util.List;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/** What holds writes up, now or after a promotion. */
+/**
+ * Checks for conditions that block writes, now or after a promotion.
+ */
 final class WriteChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
@@ -15,9 +17,9 @@ final class WriteChecks {
               HOLDS_WRITES_UP,
               "commits wait for more standbys than stream from the primary",
               facts -> facts.primary().stream().flatMap(CommitWaits::commitsWait),
-              "On {node} no write is confirmed: commits wait for {name}.",
-              "Bring one of them back; or order the primary to confirm alone until then"
-                  + " (commit-alone, docs/operating.md).",
+              "Writes on {node} are blocked: commits wait for {name}.",
+              "Restore a synchronous standby, or let the primary commit without one for"
++ " now (commit-alone, docs/operating.md).",
               null),
           new ReadinessCheck(
               "commits-would-wait",
@@ -25,10 +27,11 @@ final class WriteChecks {
               "commits on the standby that would be promoted wait for more standbys than would be"
                   + " left",
               CommitWaits::commitsWouldWait,
-              "Were the primary lost, {name} would take its place, and no write would be confirmed"
-                  + " there before the old one is back: commits wait for {value}.",
-              "Add a standby, and name it in synchronous_standby_names on every node; or be ready"
-                  + " to order the new primary to confirm alone (commit-alone, docs/operating.md).",
+              "After a failover to {name}, writes would block until the former primary"
++ " rejoins: commits wait for {value}.",
+              "Add a standby and list it in synchronous_standby_names on every node, or"
++ " be prepared to let the new primary commit without one (commit-alone,"
++ " docs/operating.md).",
               null),
           // PostgreSQL's xlogarchive.c: RestoreArchivedFile, ExecuteRecoveryCommand.
           new ReadinessCheck(
@@ -37,9 +40,9 @@ final class WriteChecks {
               "a recovery command of a standby goes over the network by ssh, or ends with a status"
                   + " above 125",
               FollowerFindings::endedByCommand,
-              "Were the host that its {value} asks lost with the primary, {name} would shut down:"
-                  + " PostgreSQL takes a status above 125, such as ssh gives where nobody answers,"
-                  + " for a reason to end.",
+              "{name} would shut down if the host used by its {value} failed with the"
++ " primary: PostgreSQL treats an exit status above 125, as from a failed"
++ " ssh, as fatal.",
               "Append || false to that command, and reload (restore_command before PostgreSQL 14:"
                   + " restart).",
               null),
@@ -49,14 +52,14 @@ final class WriteChecks {
               "a standby that may be promoted has no line in its pg_hba.conf for the address of a"
                   + " client that the primary serves",
               ReplicationRules::clientsRefused,
-              "{name} would not let clients from {value} in, were it the primary.",
-              "Add the lines that the primary has for them, and reload.",
+              "{name} would reject clients from {value} after its promotion.",
+              "Copy the primary's pg_hba.conf entries for them and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "replay-held-by-superuser",
               HOLDS_WRITES_UP,
-              "the replay of a standby waits for sessions, a superuser has a transaction open"
-                  + " there, and the program is none",
+              "a standby's replay is blocked while a superuser has an open transaction"
++ " there, and the Failover Dashboard role is not a superuser",
               facts ->
                   facts
                       .standbys()
@@ -66,10 +69,11 @@ final class WriteChecks {
                               .filter(replay -> replay.more().equals("superuser"))
                               .isPresent())
                       .map(standby -> Hit.everywhere(standby.node().name(), "")),
-              "Were the primary lost and {name} held the most, no write might be taken before a"
-                  + " superuser's transaction on it ends, or max_standby_streaming_delay is over:"
-                  + " its replay waits, and the program cannot end that session.",
-              "End that session, or have the report run as somebody less.",
+              "A failover to {name} could stall until a superuser's transaction there"
++ " ends or max_standby_streaming_delay expires: replay is blocked, and"
++ " Failover Dashboard cannot terminate that session.",
+              "Terminate that session, or run its queries with a role that is not a"
++ " superuser.",
               "SELECT pid, usename, application_name, query_start, query FROM pg_stat_activity"
                   + " WHERE xact_start IS NOT NULL ORDER BY xact_start"));
 

@@ -7,13 +7,10 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What would be done about a cluster.
- *
- * @param losesPrimary the primary is among what would be lost
- * @param actsIn after how long it would be failed over though it is refused now; null where only a
- *     person ends that, or nothing forbids it
- * @param writesWait why no write would be confirmed then for want of standbys, a clause; null where
- *     enough are left, or nobody leads
+ * The predicted decision for one cluster in a failure scenario.
+ * @param losesPrimary whether the scenario includes the primary
+ * @param actsIn the delay before the automatic failover; null if it is immediate or needs an operator
+ * @param writesWait a clause on why commits would block for lack of standbys; null if they would not
  */
 public record Explanation(
     Cluster cluster,
@@ -21,7 +18,9 @@ public record Explanation(
     Decision decision,
     @Nullable Duration actsIn,
     @Nullable String writesWait) {
-  /** At once or a little later, and without a person. */
+  /**
+ * Returns whether the cluster fails over automatically, at once or after a delay.
+ */
   public boolean failsOver() {
     return decision.outcome() == Outcome.FAIL_OVER || actsIn != null;
   }

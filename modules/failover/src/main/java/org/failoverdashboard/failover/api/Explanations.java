@@ -5,13 +5,16 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Says what would be done, before anything happens: the same rules over what this observer sees
- * now, changed by what is supposed to be lost. Answered from memory; nothing is touched.
+ * Predicts failover decisions by applying the rules to a hypothetical failure. Reads only memory and changes nothing.
  */
 public interface Explanations {
-  /** What would be done if the primary were lost now; empty while the cluster is not watched. */
+  /**
+ * Predicts the decision if the primary failed now; empty if the cluster is not monitored yet.
+ */
   Optional<Explanation> primaryLost(ClusterId cluster);
 
-  /** What would be done if every node of that region were lost now: each cluster with one there. */
+  /**
+ * Predicts the decision for each cluster with a node in the region, if the region failed now.
+ */
   List<Explanation> regionLost(String region);
 }

@@ -5,20 +5,27 @@ import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/** Whether the program could act now, as it was tried without effect lately. */
+/**
+ * Provides the results of the readiness checks.
+ */
 public interface ReadinessService {
-  /** Answered from memory; empty until the cluster's servers were asked for the first time. */
+  /**
+ * Returns the cached result; empty before the first check.
+ */
   Optional<Readiness> of(ClusterId cluster);
 
   /**
-   * Asks its servers now, unless that was done a moment ago; what is remembered while they are not
-   * to be held up.
-   */
+ * Checks the servers now. Returns the cached result if it is very recent or a failover may be imminent.
+ */
   Optional<Readiness> now(ClusterId cluster) throws InterruptedException;
 
-  /** What was found last of every cluster that was asked. */
+  /**
+ * Returns the latest result of every checked cluster.
+ */
   List<Readiness> all();
 
-  /** The id of each check there is. */
+  /**
+ * Returns the ids of all checks.
+ */
   List<String> checks();
 }

@@ -17,7 +17,9 @@ import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/** Answers what would be done if a primary or a region were lost now: {@code explain}. */
+/**
+ * Predicts the decision for the failure of a primary or a region.
+ */
 final class Explainer implements Explanations {
   private final ClusterWatches watches;
   private final Situation situation;
@@ -25,8 +27,8 @@ final class Explainer implements Explanations {
   private final Optional<String> controlRegion;
 
   /**
-   * @param controlRegion where the control database stands, if that was said
-   */
+ * @param controlRegion the region of the control database, if configured
+ */
   Explainer(
       ClusterWatches watches,
       Situation situation,
@@ -52,7 +54,7 @@ final class Explainer implements Explanations {
   private Explanation explanation(Cluster cluster, boolean losesPrimary, Snapshot supposed) {
     Readiness readiness = preflight.lately(cluster.id());
     Decision decision = ReadinessRules.promise(supposed, readiness);
-    // Who else decides about a cluster also tends what its commits wait for.
+    // An external failover manager also manages the synchronous standbys.
     Optional<String> waits =
         readiness.watchedOnly() ? Optional.empty() : Quorum.whyWritesWait(supposed, decision);
     return new Explanation(

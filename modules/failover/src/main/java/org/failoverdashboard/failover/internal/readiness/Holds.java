@@ -22,19 +22,16 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * Leaves on each primary which installation acts on its cluster, and in which term it was
- * published.
- *
- * <p>A hold is the {@code application_name} that the program's role gives itself in the database
- * {@code template0}. That needs no right (PostgreSQL manual, ALTER ROLE), concerns no session,
- * since nobody may sign in to that database (22.3 "Template Databases"), can be read by every role,
- * and goes to the standbys, into copies and through a rewind as every catalog does.
+ * Writes the ownership marker, with the installation and the term, on each primary.
+ * <p>The marker is the role's own {@code application_name} setting in {@code template0}. Setting it needs no privilege (PostgreSQL manual, ALTER ROLE) and affects no session, because that database allows no connections. Every role can read it, and it survives replication, base backups and rewinds.
  */
 public final class Holds {
   private static final Logger LOG = System.getLogger(Holds.class.getName());
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
-  /** Each hold there is. */
+  /**
+ * Selects all markers.
+ */
   static final String ALL =
       """
       select substr(setting, 1 + length('application_name=')) as hold
@@ -43,7 +40,9 @@ public final class Holds {
       """
           .formatted(Hold.MARK);
 
-  /** One at a time may change it, whatever role it signs in with. */
+  /**
+ * Serializes writers across roles.
+ */
   private static final String ALONE =
       "select pg_advisory_xact_lock(hashtext('failover-dashboard'))";
 
@@ -67,17 +66,16 @@ public final class Holds {
   }
 
   /**
-   * Brings what stands on the servers and the records together. Safe to repeat.
-   *
-   * @param acts what the servers said a moment ago
-   * @return false when something was written there: they have to be asked again
-   */
+ * Reconciles the markers on the servers with the control database. Idempotent.
+ * @param acts the latest inspection
+ * @return false if a marker was written and the servers must be inspected again
+ */
   public boolean tend(ClusterObserved seen, WhoActs acts) {
     Cluster cluster = seen.observations().cluster();
     if (!leadership.leading()) {
       return true;
     }
-    // Also of a paused cluster, as all are after a restore: its clients are led there.
+    // Also for paused clusters, as all are after a restore: routing depends on it.
     remember(
         acts.publishedLater(cluster)
             .map(server -> cluster.in(acts.termOn(server, cluster), server.node().id()))
@@ -106,23 +104,23 @@ public final class Holds {
     }
   }
 
-  /** Whether there is another hold now, by this one or by whoever was faster. */
+  /**
+ * Returns whether the marker may have changed, by this write or a concurrent one.
+ */
   private boolean wrote(Node primary, String before, Hold hold) {
     try {
       connections.afresh(primary, ANSWER, connection -> write(connection, before, hold.text()));
       return true;
     } catch (SQLException notNow) {
-      LOG.log(Level.INFO, "hold on {0}: {1}", primary.name(), notNow.getMessage());
+      LOG.log(Level.INFO, "Could not write the ownership marker on {0}: {1}", primary.name(), notNow.getMessage());
       return false;
     }
   }
 
   /**
-   * As a client's session, which a switchover ends, or waits for: no WAL may come after what that
-   * takes for the end.
-   *
-   * @return false when somebody else wrote there meanwhile, or it takes no writes any more
-   */
+ * Writes as an ordinary client session, so that a switchover ends or awaits it before reading the final WAL position.
+ * @return false if the markers changed meanwhile or the server no longer accepts writes
+ */
   static boolean write(Connection connection, String before, String hold) throws SQLException {
     execute(connection, "set application_name = 'failover-dashboard: hold'");
     connection.setAutoCommit(false);

@@ -24,10 +24,8 @@ import org.failoverdashboard.regions.api.postgres.RightQuestions;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 
 /**
- * Asks a server, in a few statements, for everything that the checks of readiness are about.
- * Nothing is changed. Each query has three columns of text; what they hold says its {@link Kind}.
- *
- * <p>Columns that only some versions have are read from the row as JSON: they are null elsewhere.
+ * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined by its {@link Kind}.
+ * <p>Version-dependent columns are read through JSON, so they are null where they do not exist.
  */
 final class ReadinessQuestions {
   /**
@@ -252,9 +250,8 @@ final class ReadinessQuestions {
           .formatted(SettingsFiles.PLACE, SettingsFiles.HOLDS_ALL_UP);
 
   /**
-   * On Debian each server has a pg_hba.conf of its own, which lets only its own host stream until
-   * somebody changes it.
-   */
+ * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local replication.
+ */
   private static final String ACCESS_RULES =
       """
       select 'STREAMS_TO_NOBODY', '', '', '' where not exists (select from pg_hba_file_rules

@@ -49,35 +49,43 @@ import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries for every cluster, again and again and without effect, what a failover or a switchover
- * would need, and remembers what came of it.
+ * Runs the readiness checks of every cluster periodically and caches the results.
  */
 public final class ReadinessWatch implements ReadinessService, Preflight {
-  /** How often some clusters have their turn, and after how many turns each had one. */
+  /**
+ * The interval between batches of clusters.
+ */
   public static final Duration TURN = Duration.ofMillis(500);
 
   private static final int TURNS = 60;
 
-  /** Of a cluster with one server, which nobody can take the place of, every tenth turn will do. */
+  /**
+ * Single-node clusters cannot fail over, so they are checked this many times less often.
+ */
   private static final int RARELY = 10;
 
-  /** So many that are new or changed are looked at in each turn, beside those whose turn it is. */
+  /**
+ * The most new or changed clusters added to one batch.
+ */
   private static final int NEWS = 5;
 
-  /** An order is judged by what was found a moment ago, or else anew. */
+  /**
+ * The maximum age of a result used to validate an operation.
+ */
   private static final Duration MOMENT = Duration.ofSeconds(3);
 
-  /** So old may be what tells who else acts on the servers, when something is done there. */
+  /**
+ * The maximum age of ownership information when servers are changed.
+ */
   static final Duration SHORT_WHILE = Duration.ofMinutes(1);
 
   /**
-   * What is known of a cluster.
-   *
-   * @param cluster as it was declared then
-   * @param away the servers that did not answer the monitoring then
-   * @param whole whether the primary took writes and every standby streamed, before and after
-   * @param told what events have told of
-   */
+ * The cached state of a cluster.
+ * @param cluster its definition at the time of the check
+ * @param away the nodes that were unavailable
+ * @param whole whether it was healthy before and after the check
+ * @param told the findings already recorded as events
+ */
   private record Known(
       Cluster cluster,
       Set<NodeId> away,
@@ -104,15 +112,17 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
   private final Set<ClusterId> looking = ConcurrentHashMap.newKeySet();
 
-  /** One asker a cluster: the others get what it found, and the servers one sign-in. */
+  /**
+ * One lock per cluster, so that concurrent callers share one inspection.
+ */
   private final Map<ClusterId, Lock> askers = new ConcurrentHashMap<>();
 
   /**
-   * @param situation all that a decision about a cluster is made from
-   * @param titles of this installation to each cluster
-   * @param holds writes on the servers who acts there; false when they have to be asked again
-   * @param listeners are told of every change
-   */
+ * @param situation builds the snapshot for a decision
+ * @param titles this installation's ownership record for each cluster
+ * @param holds writes the ownership marker; false if the servers must be inspected again
+ * @param listeners notified of every change
+ */
   public ReadinessWatch(
       NodeConnections connections,
       ClusterWatches watches,
@@ -156,7 +166,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return ReadinessTable.ids();
   }
 
-  /** Has those looked at whose turn it is, and what is new or changed at once; does not wait. */
+  /**
+ * Starts the checks of the next batch and of new or changed clusters, without waiting.
+ */
   public void tend() {
     List<ClusterObserved> all = watches.all();
     known.keySet().retainAll(all.stream().map(ReadinessWatch::id).toList());
@@ -177,7 +189,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return !looking.contains(id(seen)) && isSeen(seen) && !isActedOn(seen) && isOutdated(seen);
   }
 
-  /** Whether what was found last is no longer about the cluster as it is, however young. */
+  /**
+ * Returns whether the cluster has changed since its last check.
+ */
   private boolean isOutdated(ClusterObserved seen) {
     Known before = known.get(id(seen));
     return before == null
@@ -191,12 +205,16 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
-  /** The rules would refuse whoever has not been looked at yet. */
+  /**
+ * The rules would reject a node that has not been probed yet.
+ */
   private static boolean isSeen(ClusterObserved seen) {
     return seen.observations().nodes().stream().allMatch(node -> node.latest() != null);
   }
 
-  /** Who is about to replace a primary is not to be held up by questions. */
+  /**
+ * Inspections must not delay an imminent failover.
+ */
   private static boolean isActedOn(ClusterObserved seen) {
     Diagnosis.Kind kind = seen.diagnosis().kind();
     return kind.lost() || kind == Diagnosis.Kind.UNKNOWN;
@@ -232,9 +250,8 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
-   * Whether a server takes changed settings since, or no longer. That is tried by changing none,
-   * while nobody is at the servers, and after a look: no order waits for it.
-   */
+ * Tests ALTER SYSTEM while the cluster is idle, and returns whether the result changed. Runs after the checks, so that no operation waits for it.
+ */
   private boolean findsOtherSettings(ClusterObserved looked) {
     ClusterObserved seen = watches.cluster(id(looked)).orElse(looked);
     boolean calm =
@@ -250,12 +267,16 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return patroni.decides(cluster) ? last.asWatchedOnly() : last;
   }
 
-  /** What the servers said last of who acts on them; empty until they were asked. */
+  /**
+ * Returns the last known ownership; empty before the first check.
+ */
   Optional<WhoActs> whoActs(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster)).map(Known::acts);
   }
 
-  /** That cluster is looked at again soon, as if it had changed. */
+  /**
+ * Drops the cached result, so that the cluster is checked again soon.
+ */
   @Override
   public void forget(ClusterId cluster) {
     known.remove(cluster);
@@ -284,17 +305,19 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     if (patroni.decides(id(seen))) {
       return of(id(seen)).filter(Readiness::watchedOnly).orElseGet(() -> ofDeclared(seen));
     }
-    // Another installation says so on the servers a moment before it begins with what is ordered.
+    // Another installation writes its marker just before it starts an operation.
     Optional<Readiness> lately = within(heldHere(id(seen)) ? SHORT_WHILE : MOMENT, seen);
     return lately.isPresent()
         ? lately.get()
         : look(seen, node -> inspector.inspectQuickly(node, seen));
   }
 
-  /** Where Patroni was declared since the last look, it decides from that moment on. */
+  /**
+ * A newly configured Patroni takes effect before the next check.
+ */
   private Readiness ofDeclared(ClusterObserved seen) {
     List<Inspection> servers = whoActs(id(seen)).map(WhoActs::servers).orElse(List.of());
-    PatroniCluster unasked = PatroniCluster.silent("it was declared just now");
+    PatroniCluster unasked = PatroniCluster.silent("it was just configured and has not been contacted yet");
     WhoActs acts = new WhoActs(servers, titles.apply(id(seen)), unasked);
     return ReadinessTable.of(situation.apply(seen), equipment, acts, time.now());
   }
@@ -325,8 +348,8 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
-   * @param entitling what this installation is about to do changes its title
-   */
+ * @param entitling adjusts the ownership record for an operation that is about to start
+ */
   private Readiness look(
       ClusterObserved seen, Function<Node, Inspection> inspecting, UnaryOperator<Title> entitling)
       throws InterruptedException {
@@ -355,9 +378,8 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
-   * Only what two looks found, or missed, is told: a session or a query that is there for a moment
-   * is no news. What was there from the first is none either.
-   */
+ * Records a change only after two consecutive checks agree, to ignore short-lived sessions. The initial findings are not recorded.
+ */
   private Known after(ClusterObserved seen, WhoActs acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
     boolean whole = isWhole(seen) && isWhole(watches.cluster(id(seen)).orElse(seen));
@@ -386,7 +408,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return findings.stream().anyMatch(one::sameAs);
   }
 
-  /** By the observer that leads: each has its own view, and one is enough for history. */
+  /**
+ * Only the leader instance records the event, to avoid duplicates.
+ */
   private void tell(Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
     if (!leadership.leading()) {
       return;
@@ -394,7 +418,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     String reason =
         Stream.concat(
                 began.stream().map(Finding::consequence),
-                ended.stream().map(finding -> "No longer: " + finding.consequence()))
+                ended.stream().map(finding -> "Resolved: " + finding.consequence()))
             .collect(Collectors.joining(" "));
     emitter.write(
         cluster.name(),

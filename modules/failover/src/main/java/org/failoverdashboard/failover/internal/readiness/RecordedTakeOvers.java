@@ -17,8 +17,7 @@ import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders to take clusters over: recorded first, so that they hold where no server takes writes; the
- * observer that leads then writes them on the servers.
+ * Takes over a cluster from another installation. The takeover is stored first, so that it works without a writable server; the leader instance then writes the marker.
  */
 public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, EventEmitter emitter)
     implements TakeOvers {
@@ -29,7 +28,7 @@ public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, EventEm
     if (number.isEmpty()) {
       throw new InventoryConflictException(
           "",
-          "No other installation holds cluster %s, as far as its servers say; GET /api/v1/clusters/%s/readiness tells why this one would not act."
+          "Cluster %s is not managed by another installation, so there is nothing to take over. See GET /api/v1/clusters/%s/readiness for other blockers."
               .formatted(cluster.name(), cluster.name()));
     }
     DomainEvent told =

@@ -21,12 +21,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ssl.PGjdbcHostnameVerifier;
 
 /**
- * The certificate that a server shows. The driver does not show the one that it was given, so it is
- * asked for by a session that ends before anybody signs in (PostgreSQL manual, 55.2.10 "SSL Session
- * Encryption"). Nothing is sent over it, so nobody has to be trusted.
- *
- * @param end until when it holds
- * @param named whether it is for the host by which standbys would stream from there
+ * The expiry and host name match of a server's TLS certificate. The driver does not expose the certificate, so it is read in a separate handshake (PostgreSQL manual, 55.2.10 "SSL Session Encryption"). No credentials are sent, so it need not be trusted.
+ * @param end the expiry time
+ * @param named whether it is valid for the node's replication host
  */
 record ServerCertificate(Instant end, boolean named) {
   private static final int REQUEST_LENGTH = 8;

@@ -22,13 +22,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Asks a server for all that the checks of readiness are about, and waits no longer than suits. */
+/**
+ * Collects the facts for the readiness checks from one server, with timeouts.
+ */
 final class ServerInspector {
   private static final Duration ONE_HOUR = Duration.ofHours(1);
   private static final Duration ENDS_SOON = Duration.ofDays(30);
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
-  /** While a primary is gone, nobody waits longer for a server that is half dead. */
+  /**
+ * The timeout while a failover or switchover may be waiting.
+ */
   private static final Duration QUICK_ANSWER = Duration.ofMillis(500);
 
   /** What certificate a server showed, and when it was asked. */
@@ -51,9 +55,8 @@ final class ServerInspector {
   }
 
   /**
-   * A busy machine loses an answer now and then: who answers the monitoring is asked twice. Whoever
-   * does not is not waited for: somebody may have ordered a switchover.
-   */
+ * Inspects a node. Retries once if it responds to monitoring; otherwise uses the short timeout.
+ */
   Inspection inspect(Node node, ClusterObserved seen) {
     if (isAway(node, seen)) {
       return inspect(node, QUICK_ANSWER);
@@ -62,7 +65,9 @@ final class ServerInspector {
     return found.unanswered() && !isAway(node, seen) ? inspect(node, ANSWER) : found;
   }
 
-  /** Whoever has a dead primary to replace does not wait for it. */
+  /**
+ * Inspects with the short timeout, and skips a node that is known to have failed.
+ */
   Inspection inspectQuickly(Node node, ClusterObserved seen) {
     return seen.observations()
         .node(node.id())
@@ -71,7 +76,9 @@ final class ServerInspector {
         .orElseGet(() -> inspect(node, QUICK_ANSWER));
   }
 
-  /** Tries whether these take changed settings; true when one does since, or no longer. */
+  /**
+ * Tests ALTER SYSTEM on these servers; returns whether any result changed.
+ */
   boolean trySettings(List<Inspection> servers) {
     boolean changed = false;
     for (Inspection server : servers) {
@@ -80,7 +87,9 @@ final class ServerInspector {
     return changed;
   }
 
-  /** Those that do not answer the monitoring: what was found of one is wrong once it is back. */
+  /**
+ * Returns the nodes that do not respond to monitoring.
+ */
   static Set<NodeId> away(ClusterObserved seen) {
     return seen.observations().nodes().stream()
         .filter(node -> node.current().isEmpty())
@@ -88,7 +97,9 @@ final class ServerInspector {
         .collect(Collectors.toSet());
   }
 
-  /** As it is now: it may have fallen silent while it was asked. */
+  /**
+ * Uses the latest state, because the node may have failed during the inspection.
+ */
   private boolean isAway(Node node, ClusterObserved seen) {
     return away(watches.cluster(seen.observations().cluster().id()).orElse(seen))
         .contains(node.id());

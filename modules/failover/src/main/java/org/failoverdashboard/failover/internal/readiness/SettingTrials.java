@@ -22,11 +22,7 @@ import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Whether {@code ALTER SYSTEM} works on a server. Whoever has the right to it may fail all the
- * same: the file is written anew, and takes the place of the old one, which has to be writable and
- * no mount of its own (PostgreSQL's guc.c, {@code AlterSystemSetConfigFile}; fd.c, {@code
- * durable_rename}). Only doing it tells, so one setting is written as it stands there, or reset
- * where it does not, and nothing is reloaded.
+ * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is replaced by a rename, so it must be writable and not a separate mount (PostgreSQL's guc.c, {@code AlterSystemSetConfigFile}). The test rewrites one setting unchanged and reloads nothing.
  */
 final class SettingTrials {
   private static final Logger LOG = System.getLogger(SettingTrials.class.getName());
@@ -35,10 +31,8 @@ final class SettingTrials {
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
   /**
-   * The program itself changes it only while a failover has standbys follow. Empty for "not now":
-   * also while an earlier one has not ended. On a disk that hangs nothing ends such a session, and
-   * whoever tried again would add one at every turn until nobody could sign in.
-   */
+ * Builds the test statement for a setting that only a failover changes. Empty while an earlier test is running: on a hung disk, retries would use up all connections.
+ */
   private static final String AS_IT_STANDS =
       """
       select case when exists (select from pg_stat_activity where pid <> pg_backend_pid()
@@ -112,7 +106,7 @@ final class SettingTrials {
   private static List<Fact> tried(Connection connection) throws SQLException {
     String statement = text(connection, AS_IT_STANDS);
     if (statement.isEmpty()) {
-      throw new SQLException("its files cannot be read, or an earlier ALTER SYSTEM has not ended");
+      throw new SQLException("the configuration files cannot be read, or an earlier ALTER SYSTEM is still running");
     }
     try {
       execute(connection, statement);

@@ -19,14 +19,15 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Which installation this is, where it has acted, and what it was ordered to take over. */
+/**
+ * Stores and caches the installation id and its cluster ownership records.
+ */
 public final class Titles {
   private static final Logger LOG = System.getLogger(Titles.class.getName());
 
   /**
-   * After an order nothing is done for so long: whoever acted before looks at the servers within a
-   * minute before it changes anything there, and may be in the middle of it.
-   */
+ * The wait after a takeover. The previous owner may use a marker up to a minute old, and may be in the middle of an operation.
+ */
   static final Duration FRESH = ReadinessWatch.SHORT_WHILE.plusSeconds(30);
 
   private static final String READ =
@@ -56,7 +57,9 @@ public final class Titles {
             ordered_at = clock_timestamp()
       """;
 
-  /** Whatever stands on a server is another's, until the control database answered. */
+  /**
+ * Until the control database responds, every marker counts as another installation's.
+ */
   private static final UUID UNKNOWN = new UUID(0, 0);
 
   private record Known(UUID installation, Map<ClusterId, Title> clusters) {}
@@ -97,7 +100,9 @@ public final class Titles {
     }
   }
 
-  /** Reads it where nobody has; false while the control database does not say it. */
+  /**
+ * Loads the installation id if needed; returns false while it is unavailable.
+ */
   public boolean known() {
     if (!known.installation().equals(UNKNOWN)) {
       return true;
@@ -105,7 +110,7 @@ public final class Titles {
     try {
       read();
     } catch (SQLException notNow) {
-      LOG.log(Level.DEBUG, "which installation this is", notNow);
+      LOG.log(Level.DEBUG, "Could not read the installation id", notNow);
     }
     return !known.installation().equals(UNKNOWN);
   }
@@ -117,7 +122,9 @@ public final class Titles {
     return now.clusters().getOrDefault(cluster, Title.of(now.installation()));
   }
 
-  /** An order to take that cluster over, as it is told. */
+  /**
+ * Stores a takeover together with its event.
+ */
   public void take(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
     ControlSql.transaction(
         database,

@@ -19,9 +19,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Which databases of a server have unlogged tables. These are on no standby (PostgreSQL manual,
- * CREATE TABLE), and only a session in each database tells of them: that is asked now and then, and
- * nobody waits for it.
+ * Finds databases with unlogged tables, which are not replicated. This needs one connection per database, so it runs hourly in the background.
  */
 final class UnloggedTables {
   private static final Logger LOG = System.getLogger(UnloggedTables.class.getName());
@@ -83,7 +81,9 @@ final class UnloggedTables {
     return List.copyOf(found);
   }
 
-  /** Its pg_hba.conf may let the program into some of them only. */
+  /**
+ * pg_hba.conf may allow access to only some databases.
+ */
   private String count(String database, Node primary) {
     try {
       return connections.in(database, primary, ANSWER, it -> text(it, COUNT));
