@@ -11,11 +11,12 @@ import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has to be told what it does not know yet: who just came, who reads again, and everybody after
- * a change of the inventory. It is used by one thread.
+ * Brings browsers up to date when they connect, after they fall behind, and after an inventory change. Not thread-safe.
  */
 final class Arrivals {
-  /** Nobody else is told anything while so many are greeted. */
+  /**
+ * Limits the batch, because other browsers receive nothing meanwhile.
+ */
   private static final int AT_ONCE = 50;
 
   private final Message.Latest backlog;
@@ -47,11 +48,9 @@ final class Arrivals {
   }
 
   /**
-   * Tells some of them all up to now. What waited for everybody was sent before: it is in a
-   * snapshot, and must not be told after it.
-   *
-   * @param admitted hears of each
-   */
+ * Sends one batch of browsers what they missed. Pending broadcasts must be sent first, because the snapshot includes them.
+ * @param admitted called for each browser
+ */
   void welcome(Now now, Consumer<BrowserChannel> admitted) {
     for (int i = 0; i < AT_ONCE; i++) {
       var next = waiting.entrySet().iterator();
@@ -66,7 +65,9 @@ final class Arrivals {
     }
   }
 
-  /** Who sees something else than before knows of other clusters: the numbers are not the same. */
+  /**
+ * A change of permissions changes the epoch, which forces a snapshot.
+ */
   private List<Frame> missing(Visible visible, Optional<Change.Seen> seen, Now now) {
     Now its = new Now(now.epoch() + visible.mark(), now.seq());
     return seen.filter(it -> it.epoch().equals(its.epoch()) && it.seq() <= its.seq())
@@ -74,7 +75,9 @@ final class Arrivals {
         .orElseGet(() -> everything(visible, its));
   }
 
-  /** Who is cut off before the last of it goes on from the last that came. */
+  /**
+ * A browser that disconnects midway resumes from the last message it received.
+ */
   private Optional<List<Frame>> missed(Visible visible, Change.Seen seen) {
     return after(visible, seen.seq())
         .map(messages -> {

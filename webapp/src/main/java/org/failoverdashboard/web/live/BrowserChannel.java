@@ -10,20 +10,14 @@ import org.failoverdashboard.access.api.Visible;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes to one browser. At most one frame is on its way. What that one tells is decided when it
- * is this browser's turn: with a thousand of them that takes a while, in which more may change.
- * What comes behind it waits, and where much does, only the newest of each key; the next frame
- * takes as much as it holds. One that is so slow that too much waits gets none of it, but a
- * snapshot once it reads again. So a slow browser costs a bounded amount of memory and nobody else
- * any time.
+ * The bounded send queue of one browser, with at most one frame in flight. Queued messages are merged, and under load only the newest per key is kept. On overflow the queue is dropped and the browser gets a snapshot once it reads again, so a slow browser never delays others.
  */
 final class BrowserChannel {
   /**
-   * How much may wait.
-   *
-   * @param frames so many for one that is a moment late, each as all others get it
-   * @param messages so many for one that is slower, of each key the newest only
-   */
+ * Queue limits.
+ * @param frames shared frames queued unchanged
+ * @param messages distinct keys kept beyond that
+ */
   record Room(int frames, int messages) {}
 
   private static final int MOST_SECONDS = 60;
@@ -63,12 +57,18 @@ final class BrowserChannel {
     AWAITS_SNAPSHOT
   }
 
-  /** Who is told what becomes of it; returns at once. */
+  /**
+ * Receives channel events; must not block.
+ */
   interface Listener {
-    /** A frame has left that told what had just changed. */
+    /**
+ * Called after a frame with live changes was sent.
+ */
     void sent(Frame frame);
 
-    /** It reads again, and what it has to know can only be told by a snapshot. */
+    /**
+ * Called when a browser that fell behind needs a snapshot.
+ */
     void readsAgain(BrowserChannel channel);
   }
 
@@ -220,7 +220,9 @@ final class BrowserChannel {
     pump();
   }
 
-  /** The way to one browser. */
+  /**
+ * The transport to one browser.
+ */
   interface Wire {
     /** "Try again later" (IANA WebSocket close codes): the client may return at once. */
     int TRY_AGAIN_LATER = 1013;

@@ -15,8 +15,7 @@ import java.util.zip.DeflaterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that go out together: one alone as the JSON object that it is, several as an array of
- * them. What it costs to send is mostly the sending, not the length.
+ * A WebSocket frame holding one JSON message or an array of them. Batching pays because the cost is mostly per send.
  */
 final class Frame {
   /**
@@ -40,8 +39,8 @@ final class Frame {
   private volatile @Nullable ByteBuffer packed;
 
   /**
-   * This one and what was last joined to it, for all who get the same; null until somebody does.
-   */
+ * Caches the last merged frame, which many browsers share.
+ */
   private volatile @Nullable Frame joined;
 
   private Frame(List<Message> messages, boolean shared) {
@@ -172,7 +171,7 @@ final class Frame {
       }
       return ByteBuffer.allocateDirect(bytes.size()).put(bytes.toByteArray()).flip();
     } catch (IOException impossible) {
-      throw new UncheckedIOException("memory does not take bytes", impossible);
+      throw new UncheckedIOException("Could not compress a frame in memory", impossible);
     } finally {
       deflater.end();
     }

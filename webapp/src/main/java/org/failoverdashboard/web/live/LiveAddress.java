@@ -6,7 +6,9 @@ import jakarta.websocket.server.ServerEndpointConfig;
 import java.util.List;
 import java.util.Set;
 
-/** Where the container finds the one WebSocket there is. */
+/**
+ * Registers the WebSocket endpoint with the container.
+ */
 public class LiveAddress implements ServerApplicationConfig {
   public static final String PATH = "/ws/v1/live";
 

@@ -20,15 +20,8 @@ import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /ws/v1/live}: a snapshot, then every change. A browser that returns says with {@code
- * ?epoch=&since=} what it saw last and is sent what it missed, or a snapshot where that is unknown.
- * Whoever opens it was identified, and its origin checked, like any request; what they may is asked
- * again as long as it is open. Who offers the subprotocol {@value Frame#PACKED_PROTOCOL} gets what
- * is long in binary frames, deflated.
- *
- * <p>Nobody has anything to say here, and whoever does is cut off. The container keeps a message
- * until it is whole, and bounds only its parts; so it is asked for parts. For a class with
- * annotations it would not bound these either.
+ * The WebSocket endpoint {@code /ws/v1/live}, which sends a snapshot and then every change. A client resumes with {@code ?epoch=&since=}. The handshake is authenticated and origin-checked, and permissions are rechecked while connected. The subprotocol {@value Frame#PACKED_PROTOCOL} enables deflated binary frames.
+ * <p>A client that sends anything is disconnected. Partial-message handlers are used because the container limits only their size, and only for programmatic endpoints.
  */
 @Dependent
 public class LiveEndpoint extends Endpoint {
@@ -66,7 +59,9 @@ public class LiveEndpoint extends Endpoint {
     }
   }
 
-  /** Browsers vanish without a word all the time; whoever looks for the cause turns on this log. */
+  /**
+ * Abrupt disconnects are routine, so they are logged at debug level.
+ */
   @Override
   public void onError(Session session, Throwable failure) {
     LOG.log(System.Logger.Level.DEBUG, "A WebSocket session failed", failure);
@@ -109,8 +104,8 @@ public class LiveEndpoint extends Endpoint {
     }
 
     /**
-     * What went wrong, whatever it was: else it would wait for its end; null when it was written.
-     */
+ * Returns any failure instead of throwing, so that the channel always completes; null on success.
+ */
     private @Nullable Throwable write(Supplier<@Nullable Frame> next) {
       try {
         Frame frame = next.get();
@@ -142,7 +137,7 @@ public class LiveEndpoint extends Endpoint {
       try {
         session.close(new CloseReason(CloseReason.CloseCodes.getCloseCode(code), reason));
       } catch (IOException | IllegalStateException gone) {
-        LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was gone before its end", gone);
+        LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was already closed", gone);
       }
     }
   }

@@ -30,22 +30,23 @@ import org.failoverdashboard.web.live.status.Pictures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the changes, writes each as JSON once, and gives them to every channel in rounds: the
- * changes of one round go in one frame, which is put together once.
- *
- * <p>Invariant: used by one thread only; so every browser hears everything in the order of its
- * number, and a snapshot fits exactly between two numbers.
+ * Numbers and serializes changes, and broadcasts them to all browsers in batches.
+ * <p>Invariant: only one thread uses it, so messages arrive in sequence order and a snapshot falls exactly between two numbers.
  */
 final class LiveFeed {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int BACKLOG = 4_096;
 
-  /** A browser that was told something so lately needs no pulse. */
+  /**
+ * No keepalive is sent within this time after a message.
+ */
   private static final Duration LATELY = Duration.ofMillis(900);
 
   private static final String NUMBERS = "numbers";
 
-  /** Then a browser has to come again, and show that it is still signed in; it misses nothing. */
+  /**
+ * After this time the browser must reconnect and authenticate again.
+ */
   private static final Duration LONGEST_SESSION = Duration.ofHours(1);
 
   private final String run;
@@ -121,7 +122,9 @@ final class LiveFeed {
     }
   }
 
-  /** Sends what changed, and what those do not know who came, if its time has come. */
+  /**
+ * Sends the pending changes and snapshots that are due.
+ */
   void flush() {
     long now = time.nanoTime();
     if (!outgoing.isEmpty() || pacer.nextDue(now).equals(OptionalLong.of(0))) {
@@ -166,7 +169,9 @@ final class LiveFeed {
     return channels.size();
   }
 
-  /** Who is told late is told the newest events only: a page shows no more. */
+  /**
+ * Reuses keys, so that only as many events are kept as a page shows.
+ */
   private String place() {
     return "event:" + happened++ % Pictures.EVENTS;
   }
@@ -287,7 +292,7 @@ final class LiveFeed {
     }
     List<Pacer.Due> due = pacer.numbers(budget.most(now, channels.size()));
     budget.sent(now);
-    // Numbers are kept for nobody who comes later.
+    // Metrics are not kept for later connections.
     if (channels.isEmpty()) {
       return;
     }
@@ -311,9 +316,8 @@ final class LiveFeed {
   }
 
   /**
-   * What was told of the observers, so that only what is new is told again: their ages grow all the
-   * time, and each of them sees every cluster. It is used by one thread.
-   */
+ * Remembers the instance states already sent, so that only changes are sent again.
+ */
   private static final class ToldObservers {
     private List<ObserverHead> heads = List.of();
     private final Map<String, Map<String, Sees>> seen = new HashMap<>();
@@ -337,16 +341,16 @@ final class LiveFeed {
     }
   }
 
-  /** What the feed is told, in the order in which it happened. */
+  /**
+ * An input event of the feed.
+ */
   sealed interface Change {
     record ViewChanged(Pacer.Due due) implements Change {}
 
     /**
-     * Whether the program could act on that cluster is another matter than before.
-     *
-     * @param due with the view read after the moment of the change; a newer one may have been told
-     *     already
-     */
+ * A cluster's readiness changed.
+ * @param due the view read after the change; a newer one may already have been sent
+ */
     record ReadinessMoved(Pacer.Due due, ClusterStatus.Ready readiness) implements Change {}
 
     record IncidentMoved(Incident incident, long sinceNanos) implements Change {}

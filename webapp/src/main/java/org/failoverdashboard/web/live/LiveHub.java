@@ -33,7 +33,9 @@ import org.failoverdashboard.web.live.status.Pictures;
 import org.failoverdashboard.web.metrics.PushMetrics;
 import org.jspecify.annotations.Nullable;
 
-/** Hands everything that happens, in its order, to the one thread that feeds the browsers. */
+/**
+ * Queues CDI events for the thread that pushes updates to browsers.
+ */
 @ApplicationScoped
 public class LiveHub {
   private static final System.Logger LOG = System.getLogger(LiveHub.class.getName());
@@ -51,7 +53,9 @@ public class LiveHub {
   /** About what 1,000 nodes say in a second. */
   private static final int TAKEN_AT_ONCE = 2_000;
 
-  /** Without a lock: who adds to it holds that of a cluster, and is to wait for nobody. */
+  /**
+ * Lock-free, because producers hold a cluster lock and must not block.
+ */
   private final BlockingQueue<Change> changes = new LinkedTransferQueue<>();
 
   @Inject private Pictures pictures;
@@ -63,7 +67,9 @@ public class LiveHub {
   @Inject private Time time;
   @Inject private PushMetrics metrics;
 
-  /** Before the other listeners (CDI 4.1, "Observer ordering"): somebody is looking. */
+  /**
+ * Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering").
+ */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {
     ClusterView shown = simulations.shown(changed.view());
     changes.add(new Change.ViewChanged(new Pacer.Due(shown, changed.at(), changed.atNanos())));

@@ -21,10 +21,8 @@ import org.failoverdashboard.web.live.status.DegradedParts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the hub as long as the application runs, and tells it the seconds.
- *
- * <p>The hub has a thread of the operating system: a virtual one would have to wait until the
- * observations of all nodes that came a moment before are taken care of.
+ * Starts the push thread and its one-second timer.
+ * <p>It is a platform thread, because a virtual thread would queue behind the processing of probe results.
  */
 @Singleton
 @Startup

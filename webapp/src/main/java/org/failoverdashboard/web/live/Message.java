@@ -11,11 +11,10 @@ import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * A push as it goes over the wire, written once for all sessions.
- *
- * @param key what it speaks of: a newer message with the same key makes this one needless
- * @param sinceNanos when the change it tells became known, by the monotonic clock
- * @param audience who is told
+ * A serialized push message, shared by all sessions.
+ * @param key its subject; a newer message with the same key supersedes it
+ * @param sinceNanos monotonic time of the change
+ * @param audience the sessions that receive it
  */
 record Message(String key, long seq, String text, long sinceNanos, Audience audience) {
   /** This message for another audience. */
@@ -23,7 +22,9 @@ record Message(String key, long seq, String text, long sinceNanos, Audience audi
     return new Message(key, seq, text, sinceNanos, others);
   }
 
-  /** Who is told something. */
+  /**
+ * Selects recipients by the clusters they may view.
+ */
   @FunctionalInterface
   interface Audience {
     /** What speaks of no cluster. */
@@ -36,12 +37,16 @@ record Message(String key, long seq, String text, long sinceNanos, Audience audi
 
     boolean includes(Visible visible);
 
-    /** Whoever sees that cluster. */
+    /**
+ * Selects sessions that may view the cluster.
+ */
     static Audience of(String cluster) {
       return visible -> visible.sees(cluster);
     }
 
-    /** Whoever sees just that. */
+    /**
+ * Selects sessions with exactly this visibility.
+ */
     static Audience just(Visible which) {
       return which::equals;
     }

@@ -16,12 +16,8 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Decides when a cluster's changed view is sent. What people must see goes at once; words go at
- * most once in a while for each cluster, and then the newest; numbers, which change with every
- * probe, wait until there is room for them.
- *
- * <p>{@link Novelty} tells the three apart, {@link NumbersBudget} says how much room there is, and
- * {@link Rhythm} when a round leaves.
+ * Throttles cluster updates to browsers. State changes go out at once, text changes are rate-limited per cluster, and metrics wait for spare bandwidth.
+ * <p>{@link Novelty} classifies a change, {@link NumbersBudget} limits the bandwidth, and {@link Rhythm} times the batches.
  */
 final class Pacer {
   /**
@@ -160,7 +156,9 @@ final class Pacer {
 
   /** How much a view of a cluster differs from the one before; a pure function. */
   private enum Novelty {
-    /** What people must see at once. */
+    /**
+ * A state change, sent at once.
+ */
     STATE,
     /** A sentence, or since when something is so. */
     WORDS,
@@ -215,13 +213,8 @@ final class Pacer {
   }
 
   /**
-   * Decides when what has changed is offered to every browser. What changes meanwhile goes with it,
-   * in one frame.
-   *
-   * <p>Invariant: with few browsers nothing waits. With many each frame costs, and changes come in
-   * clumps: what the fall of a region means for twenty clusters is known within milliseconds. So a
-   * moment is waited for more.
-   */
+ * Times the broadcast batches. With few browsers nothing waits. With many, a short delay merges bursts of changes into one frame.
+ */
   static final class Rhythm {
     private static final Duration LONGEST_REST = Duration.ofMillis(100);
 
@@ -267,12 +260,9 @@ final class Pacer {
   }
 
   /**
-   * How many nodes' numbers may be sent when. With few browsers all of them go ten times a second;
-   * with many, states have to go between them, so a browser gets each number the later the more
-   * browsers and nodes there are.
-   *
-   * <p>Invariant: over all browsers, numbers take no more than {@link #BYTES_PER_SECOND}.
-   */
+ * Limits the bandwidth for node metrics, so that state changes are not delayed.
+ * <p>Invariant: metrics use at most {@link #BYTES_PER_SECOND} across all browsers.
+ */
   static final class NumbersBudget {
     private static final double BYTES_PER_SECOND = 20_000_000;
 

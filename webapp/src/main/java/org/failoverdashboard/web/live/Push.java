@@ -18,9 +18,7 @@ import org.failoverdashboard.web.live.status.Picture.Degraded;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is sent over the WebSocket. {@code seq} numbers the changes of one run of this instance,
- * which {@code epoch} names; {@code at} is when the change became known, by the server's wall
- * clock.
+ * The WebSocket message types. {@code seq} numbers the changes within an {@code epoch}; {@code at} is the server's wall-clock time of the change.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({

@@ -13,9 +13,7 @@ import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.Picture;
 
 /**
- * Everything that somebody may see as frames, written at most once a second: who comes within that
- * second and sees the same gets the same, and what changed since. So a thousand browsers that come
- * at once cost one picture.
+ * Caches serialized dashboard snapshots for one second per visibility, so that simultaneous connections share one.
  */
 final class Snapshots {
   private static final Duration YOUNG = Duration.ofSeconds(1);

@@ -10,12 +10,11 @@ import org.failoverdashboard.web.live.status.PastPictures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a cluster looked over a time, to be played.
- *
- * @param observer who saw it so; null when nobody watched
- * @param complete false when there were more changes than are told
- * @param frames each holds until the next
- * @param numbers of each node, what was sampled meanwhile
+ * A cluster's recorded states over a time range, for playback.
+ * @param observer the recording instance; null if there was none
+ * @param complete false if the changes were truncated
+ * @param frames each is valid until the next
+ * @param numbers the samples of each node
  */
 record PlaybackItem(
     Instant from,

@@ -19,7 +19,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** A stretch of a cluster's past, to be played. */
+/**
+ * REST resource for playing back a cluster's history.
+ */
 @Path("clusters/{name}/playback")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -30,23 +32,23 @@ public class PlaybackResource {
 
   @GET
   @Operation(
-      summary = "How a cluster looked between two moments, change by change",
+      summary = "Get a cluster's state changes in a time range",
       description =
-          "As one observer saw it: the one that is asked if it watched by then. At most 24 hours"
-              + " and 2,000 changes at once; the numbers of each node are its samples.")
+          "Returns one instance's view, preferably the responding one's, with node"
++ " samples. Limited to 24 hours and 2,000 changes.")
   @APIResponse(responseCode = "200", description = "The frames in the order of time")
   public PlaybackItem playback(
       @PathParam("name") String name,
       @Parameter(description = "ISO-8601, such as 2026-11-24T12:00:00Z") @QueryParam("from")
           @Nullable String from,
-      @Parameter(description = "ISO-8601; what lies in the future is left out") @QueryParam("to")
+      @Parameter(description = "ISO-8601; a future time means now") @QueryParam("to")
           @Nullable String to) {
     Span span = Span.read(from, to, Past.LONGEST_PLAYBACK, time.now());
     try {
       return past.playback(name, span.from(), span.to())
           .map(PlaybackItem::of)
           .orElseThrow(
-              () -> new NotFoundException("No cluster called " + name + " was ever watched."));
+              () -> new NotFoundException("No cluster called " + name + " was ever monitored."));
     } catch (BeyondHistoryException beyond) {
       throw new InvalidInputException("from", beyond.reason());
     }

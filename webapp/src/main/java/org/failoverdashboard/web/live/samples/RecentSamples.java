@@ -15,8 +15,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
 /**
- * Keeps the last ten minutes of every cluster in memory, as people were shown them, so that a chart
- * is not empty when its page is opened.
+ * Keeps the last ten minutes of samples in memory to fill charts when a page opens.
  */
 @ApplicationScoped
 public class RecentSamples {

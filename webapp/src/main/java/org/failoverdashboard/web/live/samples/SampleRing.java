@@ -14,10 +14,8 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last samples of one cluster, one a second. About 25 bytes a node and sample, however long it
- * runs.
- *
- * <p>Invariant: every node has a value, or a gap, for each time that is kept.
+ * A ring buffer of one cluster's per-second samples, about 25 bytes per node and sample.
+ * <p>Invariant: every node has a value or a gap for each stored time.
  */
 final class SampleRing {
   private static final long NONE = Long.MIN_VALUE;
@@ -126,7 +124,9 @@ final class SampleRing {
     return value == NONE ? null : value;
   }
 
-  /** To a thousandth: a microsecond is as fine as anybody looks. */
+  /**
+ * Rounds to microseconds.
+ */
   private static @Nullable Double millis(float value) {
     return Float.isNaN(value) ? null : Math.round(value * 1_000.0) / 1_000.0;
   }

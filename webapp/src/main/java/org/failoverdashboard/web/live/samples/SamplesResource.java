@@ -18,7 +18,9 @@ import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
-/** What charts begin with. */
+/**
+ * REST resource for the recent samples that initialize live charts.
+ */
 @Path("clusters/{name}/samples")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
@@ -28,9 +30,9 @@ public class SamplesResource {
 
   @GET
   @Operation(
-      summary = "A sample a second of each node, up to the last ten minutes",
-      description = "As this observer saw them since it runs. Kept in memory only.")
-  @APIResponse(responseCode = "200", description = "Lists over time, the oldest first")
+      summary = "Get per-second node samples for the last ten minutes",
+      description = "Samples are kept in the responding instance's memory and start when it starts.")
+  @APIResponse(responseCode = "200", description = "Time series, oldest first")
   public Samples samples(
       @PathParam("name") String name,
       @Parameter(description = "Only after this moment: ISO-8601 in UTC") @QueryParam("since")

@@ -13,12 +13,11 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as REST and the WebSocket tell it.
- *
- * @param primary the name of the published primary of this term; null when none is known
- * @param tags short words to filter by, sorted
- * @param since when the diagnosis became what it is
- * @param readiness whether the program could act now; null until that was tried, and of the past
+ * The REST and WebSocket representation of a cluster's state.
+ * @param primary the published primary's name; null if unknown
+ * @param tags sorted
+ * @param since when the diagnosis last changed
+ * @param readiness null before the first check and for past states
  */
 public record ClusterStatus(
     String id,
@@ -40,13 +39,12 @@ public record ClusterStatus(
   public record Meaning(Diagnosis.Kind kind, String evidence) {}
 
   /**
-   * Whether the program could act now; GET /clusters/{name}/readiness says what stands in the way.
-   *
-   * @param now a lost primary would be replaced by itself
-   * @param needsSomebody somebody has to see to something first
-   * @param watchedOnly nothing may be changed on its servers
-   * @param findings how many there are
-   */
+ * A summary of the latest readiness checks; GET /clusters/{name}/readiness has the details.
+ * @param now whether a primary failure would be handled automatically
+ * @param needsSomebody whether a finding needs an operator
+ * @param watchedOnly whether the cluster is only monitored
+ * @param findings the number of findings
+ */
   public record Ready(boolean now, boolean needsSomebody, boolean watchedOnly, int findings) {
     public static Ready of(Readiness found) {
       return new Ready(
@@ -82,14 +80,13 @@ public record ClusterStatus(
   }
 
   /**
-   * A node as REST and the WebSocket tell it; what each value means is told at {@link NodeView}.
-   *
-   * @param position as PostgreSQL writes it: {@code 16/B374D848}
-   * @param sent how far its primary has sent WAL to it; null on a primary or when nothing streams
-   * @param written how far it says it has written it to its disk's cache; likewise
-   * @param simulated what is simulated at this node: {@code lag}; null when nothing is
-   * @param flushed how far it says it has flushed it to its disk; likewise
-   */
+ * The REST and WebSocket representation of a {@link NodeView}.
+ * @param position an LSN such as {@code 16/B374D848}
+ * @param sent the LSN sent to it; null unless it streams
+ * @param written the LSN it has written; null unless it streams
+ * @param simulated the simulated fault, such as {@code lag}; null if none
+ * @param flushed the LSN it has flushed; null unless it streams
+ */
   public record NodeStatus(
       String id,
       String name,
@@ -139,7 +136,9 @@ public record ClusterStatus(
       return lsn == null ? null : lsn.toString();
     }
 
-    /** Milliseconds to three places: a microsecond is as fine as anybody looks. */
+    /**
+ * Converts to milliseconds with microsecond precision.
+ */
     private static @Nullable Double millis(@Nullable Duration duration) {
       return duration == null ? null : duration.toNanos() / 1_000 / 1_000.0;
     }

@@ -19,7 +19,9 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.Picture.Degraded;
 
-/** Knows which parts of this program do not work now, or are held back. */
+/**
+ * Tracks which Failover Dashboard components are unavailable or blocked.
+ */
 @ApplicationScoped
 public class DegradedParts {
   @Inject private ControlDatabase database;
@@ -49,8 +51,8 @@ public class DegradedParts {
       found.add(
           new Degraded(
               "redis",
-              "Redis does not answer. Watching and failover go on; other instances do not see this"
-                  + " one's live state."));
+              "Redis is unavailable. Monitoring and failover continue, but other"
++ " instances cannot see this instance's live state."));
     }
     if (status.state() == ControlDatabase.State.READY) {
       capability
@@ -64,8 +66,9 @@ public class DegradedParts {
           new Degraded(
               "storm_brake",
               storm.sentence()
-                  + ". No automatic failover anywhere until somebody releases the brake, or until"
-                  + " all have been well for a while."));
+                  + ". Automatic failover is blocked for all clusters until an operator"
++ " releases the circuit breaker or all clusters have been healthy for"
++ " a while."));
     }
     lost.look(recording.status().lost(), samples.status().lost(), time.now()).ifPresent(found::add);
     degraded = List.copyOf(found);
@@ -81,9 +84,8 @@ public class DegradedParts {
   }
 
   /**
-   * Tells of events and samples that were lost for good, until an hour after the last of them: who
-   * looks when an outage is over is to know that history has a gap.
-   */
+ * Reports lost events and samples for an hour, so that users see the gap after an outage ends.
+ */
   static final class HistoryGap {
     private static final Duration TOLD_FOR = Duration.ofHours(1);
 
@@ -92,9 +94,9 @@ public class DegradedParts {
     private Instant last = Instant.MIN;
 
     /**
-     * @param eventsNow lost since the start; so for samples
-     * @return what to tell people, where there is anything
-     */
+ * @param eventsNow the number lost since startup
+ * @return the notice, if any
+ */
     synchronized Optional<Degraded> look(long eventsNow, long samplesNow, Instant now) {
       if (eventsNow > events || samplesNow > samples) {
         last = now;
@@ -116,7 +118,7 @@ public class DegradedParts {
       }
       return "History has a gap: "
           + String.join(" and ", lost)
-          + " could not be kept since this observer started, the last of them at "
+          + " were lost since this instance started, most recently at "
           + last.truncatedTo(ChronoUnit.SECONDS)
           + ".";
     }

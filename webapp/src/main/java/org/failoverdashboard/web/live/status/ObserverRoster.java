@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**
- * Puts together, from memory alone, who watches and what each of them sees: who runs and who leads
- * is known from the control database, what the others see from Redis. Without one of them the other
- * half is still told.
+ * Lists the instances and their views of each cluster. Combines cached data from the control database and Redis, and works if either is missing.
  */
 @ApplicationScoped
 public class ObserverRoster {

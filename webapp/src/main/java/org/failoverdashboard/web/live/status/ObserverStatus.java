@@ -8,14 +8,13 @@ import org.failoverdashboard.monitoring.api.observations.FailureKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An observer as REST and the WebSocket tell it.
- *
- * @param here true of the one that tells this
- * @param leads true of the one that acts when there is something to do
- * @param lost true when it has said nothing for ten seconds
- * @param startedAt null when only Redis knows it, as without the control database
- * @param ageMs how long ago it last said that it runs, or what it sees
- * @param sees what it makes of each cluster; empty while it shares nothing through Redis
+ * The REST and WebSocket representation of a Failover Dashboard instance.
+ * @param here whether it is the responding instance
+ * @param leads whether it is the leader instance
+ * @param lost whether it has not reported for ten seconds
+ * @param startedAt null if only Redis knows it
+ * @param ageMs the time since its last report
+ * @param sees its view of each cluster; empty without Redis
  */
 public record ObserverStatus(
     String name,

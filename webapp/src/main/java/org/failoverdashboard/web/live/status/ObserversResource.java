@@ -12,7 +12,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.web.access.Caller;
 
-/** Who watches: one's own problem with a node looks unlike a node's problem. */
+/**
+ * REST resource that lists the Failover Dashboard instances.
+ */
 @Path("observers")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
@@ -22,7 +24,7 @@ public class ObserversResource {
   @Inject private Caller caller;
 
   @GET
-  @Operation(summary = "Every observer, whether it leads, and what it sees of each cluster")
+  @Operation(summary = "List the instances, the leader, and each instance's view of every cluster")
   public List<ObserverStatus> observers() {
     Visible visible = caller.visible();
     return observers.now().stream().map(one -> one.seenBy(visible)).toList();

@@ -19,8 +19,7 @@ import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.rest.Moments;
 
 /**
- * What was shown at a moment of the past, in the shape in which the present is told, so that pages
- * draw both alike. Nothing was recorded of positions in the WAL: those are left out.
+ * Reconstructs the dashboard state for a past time, in the same format as the live state. WAL positions are not recorded and are omitted.
  */
 @ApplicationScoped
 public class PastPictures {
@@ -88,7 +87,7 @@ public class PastPictures {
   private static String evidence(PastCluster cluster) {
     return cluster.watched()
         ? cluster.evidence()
-        : "nobody watched then; last seen at %s: %s"
+        : "not monitored at that time; last seen at %s: %s"
             .formatted(cluster.changedAt(), cluster.evidence());
   }
 

@@ -18,14 +18,13 @@ import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a browser is shown, at one moment.
- *
+ * The complete dashboard state at one point in time.
  * @param observer this instance's name
- * @param observers who watches: this one first
- * @param incidents the newest first
- * @param events the newest first
- * @param simulations those that run, the newest first
- * @param handsOff clusters that are paused and nodes in maintenance
+ * @param observers all instances, this one first
+ * @param incidents newest first
+ * @param events newest first
+ * @param simulations running ones, newest first
+ * @param handsOff paused clusters and nodes in maintenance
  */
 public record Picture(
     String observer,
@@ -90,12 +89,11 @@ public record Picture(
   }
 
   /**
-   * A cluster that is paused, or a node in maintenance, as REST and the WebSocket tell it.
-   *
-   * @param node its name; null where the whole cluster is paused
-   * @param by whom to ask; null, as what follows, where it was declared so without a word
-   * @param until when it ends by itself; null where somebody has to end it
-   */
+ * A paused cluster or a node in maintenance.
+ * @param node null if the whole cluster is paused
+ * @param by who requested it; null, like the following fields, if it came from an inventory document
+ * @param until when it expires; null if it must be ended manually
+ */
   public record HandsOffItem(
       String cluster,
       @Nullable String node,
@@ -129,11 +127,9 @@ public record Picture(
   }
 
   /**
-   * A part of this program that does not work now, or is held back, while the rest goes on.
-   *
-   * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or
-   *     {@code history}
-   * @param reason a sentence for people: what it means for them
-   */
+ * A component that is unavailable or blocked.
+ * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or {@code history}
+ * @param reason the impact, for display
+ */
   public record Degraded(String part, String reason) {}
 }

@@ -16,7 +16,9 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.live.status.Picture.HandsOffItem;
 
-/** Puts together, from memory alone, what a browser is shown. */
+/**
+ * Builds the current dashboard state from memory.
+ */
 @ApplicationScoped
 public class Pictures {
   /** And all that have not ended. */
@@ -35,7 +37,9 @@ public class Pictures {
   @Inject private Simulations simulations;
   @Inject private ReadinessService readying;
 
-  /** Everything that is visible. Of what is told of all in one list, more is looked through. */
+  /**
+ * Returns the visible state. For restricted users, more events are scanned to fill the list.
+ */
   public Picture now(Visible visible) {
     int events = EVENTS * (visible.everything() ? 1 : LOOK_THROUGH);
     return all(events).seenBy(visible).newest(INCIDENTS, EVENTS);
@@ -61,8 +65,8 @@ public class Pictures {
   }
 
   /**
-   * One that was told while its cluster was deleted is closed minutes later: nobody waits for it.
-   */
+ * Hides open incidents of deleted clusters, which are closed only minutes later.
+ */
   private boolean canEnd(Incident incident) {
     return incident.endedAt() != null || inventory.cluster(incident.cluster()).isPresent();
   }

@@ -11,14 +11,12 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running simulation as REST and the WebSocket tell it.
- *
+ * The REST and WebSocket representation of a running simulation.
  * @param fault {@code lag}, {@code outage}, {@code silence}, {@code flapping} or {@code partition}
  * @param target {@code node:CLUSTER/NODE}, {@code link:CLUSTER/NODE/NODE} or {@code region:CODE}
- * @param lagMs null unless it is a lag
- * @param places what the target meant when it began; {@code real} where it happens in a lab, and is
- *     not only shown
- * @param summary what is simulated and how, a sentence
+ * @param lagMs null for other faults
+ * @param places the affected nodes; {@code real} if the fault is injected in a lab
+ * @param summary a description
  */
 public record SimulationItem(
     UUID id,

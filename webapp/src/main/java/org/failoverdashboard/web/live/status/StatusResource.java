@@ -20,14 +20,16 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** The live state as the WebSocket pushes it, for those who would rather ask; or as it once was. */
+/**
+ * REST resource for the current or past dashboard state.
+ */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
 @ApplicationScoped
 public class StatusResource {
   private static final String AS_OF =
-      "ISO-8601, such as 2026-11-24T12:00:00Z; now without it, and never later";
+      "A past time in ISO-8601, such as 2026-11-24T12:00:00Z; default now";
 
   @Inject private Pictures pictures;
   @Inject private LiveState live;
@@ -38,12 +40,12 @@ public class StatusResource {
   @GET
   @Path("status")
   @Operation(
-      summary = "Everything the dashboard shows, now or at a moment of the past",
+      summary = "Get the dashboard state, now or at a past time",
       description =
-          "Now as this observer knows it. Of the past what was recorded: each cluster as this observer"
-              + " saw it, or another where this one did not watch; lag and round trips from the"
-              + " nearest sample; no positions in the WAL, simulations or observers.")
-  @APIResponse(responseCode = "200", description = "Everything that is shown")
+          "Returns the responding instance's view. A past state comes from history,"
++ " using another instance's view where needed. It has lag and round-trip times"
++ " from the nearest sample, and no WAL positions, simulations or instances.")
+  @APIResponse(responseCode = "200", description = "The dashboard state")
   public Picture everything(
       @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {
     Visible visible = caller.visible();
@@ -53,8 +55,8 @@ public class StatusResource {
   @GET
   @Path("clusters/{name}/status")
   @Operation(
-      summary = "One cluster, now or at a moment of the past",
-      description = "See the status of everything.")
+      summary = "Get a cluster's state, now or at a past time",
+      description = "See GET /status.")
   @APIResponse(responseCode = "200", description = "The cluster with its nodes")
   public ClusterStatus cluster(
       @PathParam("name") String name,
@@ -67,6 +69,6 @@ public class StatusResource {
         new NotFoundException(
             asOf == null
                 ? "No cluster is called " + name + "."
-                : "No cluster called " + name + " was watched at " + asOf + "."));
+                : "No cluster called " + name + " was monitored at " + asOf + "."));
   }
 }
