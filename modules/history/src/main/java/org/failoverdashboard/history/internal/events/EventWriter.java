@@ -14,6 +14,7 @@ import org.failoverdashboard.history.domain.events.EventContent;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.postgres.Sql;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
@@ -35,8 +36,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   /** What is recorded within this time is stored together; everybody here sees it meanwhile. */
   private static final Duration MOMENT = Duration.ofMillis(50);
 
-  private static final Duration FIRST_RETRY = Duration.ofMillis(100);
-  private static final Duration LAST_RETRY = Duration.ofSeconds(5);
+  private static final Backoff RETRY = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5));
 
   private final EventQueue queue;
   private final EventAppender appender;
@@ -92,18 +92,17 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
   /** Writes until it is stopped and nothing waits, or until it is interrupted. */
   @Override
   public void run() {
-    Duration retry = FIRST_RETRY;
+    long failures = 0;
     try {
       while (!database.migrated() && !stopping) {
-        keepMeanwhile(FIRST_RETRY);
+        keepMeanwhile(RETRY.initial());
       }
       while (!stopping || queue.waiting() > 0) {
         if (database.migrated() && writes()) {
-          retry = FIRST_RETRY;
+          failures = 0;
           continue;
         }
-        keepMeanwhile(retry);
-        retry = shorter(retry.multipliedBy(2), LAST_RETRY);
+        keepMeanwhile(RETRY.delay(++failures));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -121,7 +120,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
     Duration left = pause;
     while (true) {
       if (!batch.isEmpty() && !journal.keep(batch)) {
-        time.sleep(left.isPositive() ? left : FIRST_RETRY);
+        time.sleep(left.isPositive() ? left : RETRY.initial());
         return;
       }
       batchDone();
@@ -260,9 +259,5 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
           because);
     }
     storing = false;
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
   }
 }
