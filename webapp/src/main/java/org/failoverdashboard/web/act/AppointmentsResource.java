@@ -30,9 +30,7 @@ import org.failoverdashboard.web.rest.Moments;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for scheduled switchovers.
- */
+/** REST resource for scheduled switchovers. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -40,12 +38,13 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class AppointmentsResource {
   /**
- * The request body for scheduling a switchover.
- * @param target the standby to promote; by default the best one at that time
- * @param at the start time in ISO-8601, such as 2026-12-24T22:00:00Z
- * @param windowMinutes how much later it may still start; default 15
- * @param reason required
- */
+   * The request body for scheduling a switchover.
+   *
+   * @param target the standby to promote; by default the best one at that time
+   * @param at the start time in ISO-8601, such as 2026-12-24T22:00:00Z
+   * @param windowMinutes how much later it may still start; default 15
+   * @param reason required
+   */
   public record AppointmentForm(
       @Nullable String target,
       @Nullable String at,
@@ -68,10 +67,10 @@ public class AppointmentsResource {
 
   @GET
   @Path("appointments")
-  @Operation(
-      summary =
-          "List scheduled switchovers: upcoming first, then finished")
-  @APIResponse(responseCode = "200", description = "The scheduled switchovers of clusters you can view")
+  @Operation(summary = "List scheduled switchovers: upcoming first, then finished")
+  @APIResponse(
+      responseCode = "200",
+      description = "The scheduled switchovers of clusters you can view")
   public Page appointments() {
     return new Page(
         appointments.all().stream().filter(one -> caller.visible().sees(one.cluster())).toList());
@@ -83,9 +82,9 @@ public class AppointmentsResource {
       summary = "Schedule a switchover",
       description =
           "The leader instance starts it at the given time, or as soon as possible"
-+ " within the window. A blocker is reported as obstacle. It is canceled, with"
-+ " an event, if the window ends or the requester loses the permission. A"
-+ " cluster can have one at a time.")
+              + " within the window. A blocker is reported as obstacle. It is canceled, with"
+              + " an event, if the window ends or the requester loses the permission. A"
+              + " cluster can have one at a time.")
   @APIResponse(responseCode = "201", description = "Scheduled; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response make(
@@ -114,9 +113,7 @@ public class AppointmentsResource {
     return Moments.read("at", at);
   }
 
-  /**
- * Clamps the value, so that an overflow is rejected like any other out-of-range window.
- */
+  /** Clamps the value, so that an overflow is rejected like any other out-of-range window. */
   private static Duration window(@Nullable Long minutes) {
     return Duration.ofMinutes(
         minutes == null ? WINDOW_MINUTES : Math.clamp(minutes, -1, Integer.MAX_VALUE));
@@ -148,6 +145,7 @@ public class AppointmentsResource {
     return appointments
         .appointment(id)
         .filter(one -> one.cluster().equals(cluster))
-        .orElseThrow(() -> new NotFoundException(cluster + " has no scheduled switchover " + id + "."));
+        .orElseThrow(
+            () -> new NotFoundException(cluster + " has no scheduled switchover " + id + "."));
   }
 }

@@ -25,9 +25,7 @@ import org.failoverdashboard.web.access.Gate;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for approving or denying failovers that require a second user.
- */
+/** REST resource for approving or denying failovers that require a second user. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -35,19 +33,22 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class ApprovalsResource {
   /**
- * The request body of an approval or denial.
- * @param reason required
- * @param bytesAtRisk the data loss that the approver accepts; omitted if unknown. The approval is refused if more is at risk by now.
- */
+   * The request body of an approval or denial.
+   *
+   * @param reason required
+   * @param bytesAtRisk the data loss that the approver accepts; omitted if unknown. The approval is
+   *     refused if more is at risk by now.
+   */
   public record ApprovalForm(@Nullable String reason, @Nullable Long bytesAtRisk) {}
 
   /**
- * The information an approver needs.
- * @param decision the current decision
- * @param bytesAtRisk bytes of WAL known to be missing; null if unknown
- * @param grown whether more is at risk than at the time of the request
- * @param yours whether the caller made the request and can therefore only withdraw it
- */
+   * The information an approver needs.
+   *
+   * @param decision the current decision
+   * @param bytesAtRisk bytes of WAL known to be missing; null if unknown
+   * @param grown whether more is at risk than at the time of the request
+   * @param yours whether the caller made the request and can therefore only withdraw it
+   */
   public record ApprovalItem(
       org.failoverdashboard.failover.api.Operation operation,
       DecisionItem decision,
@@ -69,9 +70,7 @@ public class ApprovalsResource {
   @Inject private Caller caller;
   @Inject private Gate gate;
 
-  /**
- * Operations awaiting approval.
- */
+  /** Operations awaiting approval. */
   public record Waiting(List<org.failoverdashboard.failover.api.Operation> items) {
     public Waiting {
       items = List.copyOf(items);
@@ -107,8 +106,8 @@ public class ApprovalsResource {
       summary = "Approve another user's failover that may lose data",
       description =
           "The approver must be a user who can operate the cluster, and must not be the"
-+ " requester or the creator of the requesting API key. Returns 409 if more"
-+ " than bytes_at_risk would now be lost.")
+              + " requester or the creator of the requesting API key. Returns 409 if more"
+              + " than bytes_at_risk would now be lost.")
   @APIResponse(responseCode = "204", description = "Approved; the operation starts within a minute")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void approve(@PathParam("id") String id, @Nullable ApprovalForm form) {
@@ -129,9 +128,7 @@ public class ApprovalsResource {
     approvals.deny(mine(id, "deny"), caller.actor(), required(form).reason());
   }
 
-  /**
- * Checks that the caller may operate the operation's cluster, which the URL does not name.
- */
+  /** Checks that the caller may operate the operation's cluster, which the URL does not name. */
   private UUID mine(String id, String what) {
     UUID operation = PathIds.uuid("id", "an operation's", id);
     String cluster =

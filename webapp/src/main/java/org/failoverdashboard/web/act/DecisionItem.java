@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST representation of a decision.
+ *
  * @param rule the id of the matching rule
  * @param wouldPromote the first candidate's name; null if there is none
  * @param bytesAtRisk bytes of WAL that it is known to lack; null without a candidate
@@ -59,9 +60,7 @@ public record DecisionItem(
     }
   }
 
-  /**
- * One instance's diagnosis.
- */
+  /** One instance's diagnosis. */
   public record VoteItem(String observer, Diagnosis.Kind diagnosis) {}
 
   public static DecisionItem of(Decision decision) {

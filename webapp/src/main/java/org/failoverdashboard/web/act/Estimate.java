@@ -8,16 +8,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The expected write outage of a cluster, based on its past incidents.
+ *
  * @param durationMs the median RTO of recent incidents; null without data
  * @param reason the basis of the estimate, or why there is none
  */
 public record Estimate(@Nullable Long durationMs, String reason) {
 
   /**
- * Estimates the outage, ignoring incidents that waited for an operator.
- * @param failsOver whether the failover is automatic
- * @param incidents of all clusters
- */
+   * Estimates the outage, ignoring incidents that waited for an operator.
+   *
+   * @param failsOver whether the failover is automatic
+   * @param incidents of all clusters
+   */
   static Estimate of(String cluster, boolean failsOver, List<Incident> incidents) {
     if (!failsOver) {
       return new Estimate(null, "no standby would be promoted without an operator");

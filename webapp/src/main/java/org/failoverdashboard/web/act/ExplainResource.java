@@ -30,21 +30,22 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource that predicts the response to a primary or region failure.
- */
+/** REST resource that predicts the response to a primary or region failure. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
 @ApplicationScoped
 public class ExplainResource {
   /**
- * The REST representation of a predicted decision.
- * @param losesPrimary whether the scenario includes the primary
- * @param whyFirst why the first candidate ranks above the next; null if there is only one
- * @param actsInMs the delay before the automatic failover; null if it is immediate or needs an operator
- * @param writesWait a clause on why commits would block for lack of standbys; null if they would not
- */
+   * The REST representation of a predicted decision.
+   *
+   * @param losesPrimary whether the scenario includes the primary
+   * @param whyFirst why the first candidate ranks above the next; null if there is only one
+   * @param actsInMs the delay before the automatic failover; null if it is immediate or needs an
+   *     operator
+   * @param writesWait a clause on why commits would block for lack of standbys; null if they would
+   *     not
+   */
   public record ExplanationItem(
       String cluster,
       boolean losesPrimary,
@@ -67,18 +68,17 @@ public class ExplainResource {
   }
 
   /**
- * The predicted effect of a region failure.
- * @param clusters every cluster with a node there, by name
- * @param program the Failover Dashboard components in that region
- */
+   * The predicted effect of a region failure.
+   *
+   * @param clusters every cluster with a node there, by name
+   * @param program the Failover Dashboard components in that region
+   */
   public record RegionExplanation(
       String region, List<ExplanationItem> clusters, PartsThere program) {}
 
   private static final int INCIDENTS = 200;
 
-  /**
- * Limited, because each region requires evaluating the whole fleet.
- */
+  /** Limited, because each region requires evaluating the whole fleet. */
   private static final int REGIONS = 100;
 
   @Inject private Explanations explanations;
@@ -102,8 +102,8 @@ public class ExplainResource {
       summary = "Predict what happens if the primary fails now",
       description =
           "Returns the decision with its rule, ranked candidates, votes, vetoes, bytes"
-+ " at risk and estimated duration, as seen by the responding instance. Only"
-+ " the leader instance would act.")
+              + " at risk and estimated duration, as seen by the responding instance. Only"
+              + " the leader instance would act.")
   @APIResponse(responseCode = "200", description = "The decision and its inputs")
   public ExplanationItem cluster(@PathParam("name") String name) {
     return inventory
@@ -119,7 +119,7 @@ public class ExplainResource {
       summary = "Predict what happens if a region fails now",
       description =
           "Standbys in that region count as neither candidates nor witnesses. Also"
-+ " lists the Failover Dashboard components in the region.")
+              + " lists the Failover Dashboard components in the region.")
   @APIResponse(
       responseCode = "200",
       description = "The decision about each cluster with a node there")
@@ -140,11 +140,12 @@ public class ExplainResource {
   }
 
   /**
- * The predicted impact of a region failure.
- * @param losing how many clusters would lose their primary
- * @param replaced how many of those would fail over automatically and accept writes
- * @param needSomebody the names of the others, and of clusters whose commits would block
- */
+   * The predicted impact of a region failure.
+   *
+   * @param losing how many clusters would lose their primary
+   * @param replaced how many of those would fail over automatically and accept writes
+   * @param needSomebody the names of the others, and of clusters whose commits would block
+   */
   public record RegionLoss(String region, long losing, long replaced, List<String> needSomebody) {
     public RegionLoss {
       needSomebody = List.copyOf(needSomebody);
@@ -169,18 +170,14 @@ public class ExplainResource {
     return !led || explanation.writesWait() != null;
   }
 
-  /**
- * An external manager replaces a failed primary, unless Patroni is paused or unresponsive.
- */
+  /** An external manager replaces a failed primary, unless Patroni is paused or unresponsive. */
   private static boolean isManaged(Explanation explanation) {
     List<String> guards = explanation.decision().vetoes().stream().map(Veto::guard).toList();
     return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
         && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }
 
-  /**
- * The regions whose failure would have an impact.
- */
+  /** The regions whose failure would have an impact. */
   public record RegionLosses(List<RegionLoss> items) {
     public RegionLosses {
       items = List.copyOf(items);
@@ -193,8 +190,8 @@ public class ExplainResource {
       summary = "Summarize the impact of each region's failure",
       description =
           "Covers the 100 regions with the most primaries, sorted by the number of"
-+ " clusters that would need an operator. That includes clusters that would"
-+ " lose their synchronous standbys.")
+              + " clusters that would need an operator. That includes clusters that would"
+              + " lose their synchronous standbys.")
   @APIResponse(
       responseCode = "200",
       description = "One row per region that has a primary or whose failure needs an operator")

@@ -25,18 +25,15 @@ import org.failoverdashboard.web.act.ExplainResource.RegionLoss;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs drills that inject a real fault into a lab primary or region. Detection and failover run as usual; the incident is only marked as a drill.
+ * Runs drills that inject a real fault into a lab primary or region. Detection and failover run as
+ * usual; the incident is only marked as a drill.
  */
 @ApplicationScoped
 public class LabDrills {
-  /**
- * Long enough for a failover, and short enough to wait for the rejoin.
- */
+  /** Long enough for a failover, and short enough to wait for the rejoin. */
   private static final Duration LASTING = Duration.ofSeconds(30);
 
-  /**
- * Other faults leave the primary responsive and cause no failover.
- */
+  /** Other faults leave the primary responsive and cause no failover. */
   private static final Set<String> FAULTS = Set.of("outage", "silence");
 
   private Inventory inventory;
@@ -89,7 +86,7 @@ public class LabDrills {
       throw new InvalidInputException(
           "fault",
           "cannot be combined with dry_run or failure_domain; for a preview, use GET"
-+ " /api/v1/regions/"
+              + " /api/v1/regions/"
               + region
               + "/explain");
     }
@@ -135,7 +132,7 @@ public class LabDrills {
       throw new InvalidInputException(
           "fault",
           "cannot be combined with target, override or dry_run; for a preview, use GET"
-+ " /api/v1/clusters/"
+              + " /api/v1/clusters/"
               + of.name()
               + "/explain");
     }

@@ -25,7 +25,8 @@ import org.failoverdashboard.regions.api.postgres.SynchronousCommits;
 import org.failoverdashboard.web.access.Caller;
 
 /**
- * REST resource that enables synchronous replication on a cluster, or restores the previous settings.
+ * REST resource that enables synchronous replication on a cluster, or restores the previous
+ * settings.
  */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
@@ -33,14 +34,10 @@ import org.failoverdashboard.web.access.Caller;
 @Tag(name = "Act")
 @ApplicationScoped
 public class LoseNothingResource {
-  /**
- * The setting now in effect on all servers.
- */
+  /** The setting now in effect on all servers. */
   public record Waiting(String synchronousStandbyNames) {}
 
-  /**
- * The restored settings; empty if there were none.
- */
+  /** The restored settings; empty if there were none. */
   public record GivenBack(List<String> changes) {}
 
   @Inject private SynchronousCommits commits;
@@ -54,9 +51,9 @@ public class LoseNothingResource {
       summary = "Enable synchronous replication on every node",
       description =
           "Sets each standby's application_name to its node name and the same"
-+ " synchronous_standby_names on every server, primary last. The policy then"
-+ " allows no data loss. Refused if a custom list exists or fewer than two"
-+ " standbys stream from the primary. Repeat it after adding or deleting nodes.")
+              + " synchronous_standby_names on every server, primary last. The policy then"
+              + " allows no data loss. Refused if a custom list exists or fewer than two"
+              + " standbys stream from the primary. Repeat it after adding or deleting nodes.")
   @APIResponse(responseCode = "200", description = "The setting now in effect")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Waiting introduce(@PathParam("name") String name) throws InterruptedException {
@@ -73,7 +70,11 @@ public class LoseNothingResource {
     readiness.forbidding(severity -> severity == Severity.FORBIDS_BOTH).stream()
         .findFirst()
         .map(Finding::consequence)
-        .or(() -> inventory.patroni(cluster.id()).map(it -> "Patroni manages the settings of this cluster. Enable synchronous mode in Patroni."))
+        .or(() ->
+            inventory
+                .patroni(cluster.id())
+                .map(it ->
+                    "Patroni manages the settings of this cluster. Enable synchronous mode in Patroni."))
         .ifPresent(reason -> {
           throw new InventoryConflictException("", reason);
         });
@@ -86,11 +87,9 @@ public class LoseNothingResource {
       summary = "Restore the settings from before synchronous replication was enabled",
       description =
           "Restores synchronous_standby_names and synchronous_commit on every server,"
-+ " and max_loss_bytes in the policy. Values changed since then are kept."
-+ " Idempotent.")
-  @APIResponse(
-      responseCode = "200",
-      description = "One sentence per restored or kept setting")
+              + " and max_loss_bytes in the policy. Values changed since then are kept."
+              + " Idempotent.")
+  @APIResponse(responseCode = "200", description = "One sentence per restored or kept setting")
   @APIResponse(responseCode = "404", ref = "Problem")
   public GivenBack withdraw(@PathParam("name") String name) {
     return new GivenBack(commits.withdraw(name, caller.actor()));

@@ -28,22 +28,18 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects region failures by grouping incidents whose primaries failed together in one failure domain. The result is derived and not stored, because incidents are recorded even across leader changes and control database outages.
+ * Detects region failures by grouping incidents whose primaries failed together in one failure
+ * domain. The result is derived and not stored, because incidents are recorded even across leader
+ * changes and control database outages.
  */
 final class LostRegions {
-  /**
- * Failures this close together belong to one group, as for the circuit breaker.
- */
+  /** Failures this close together belong to one group, as for the circuit breaker. */
   static final Duration TOGETHER = Duration.ofSeconds(10);
 
-  /**
- * A single failure is covered by its incident report.
- */
+  /** A single failure is covered by its incident report. */
   private static final int SEVERAL = 2;
 
-  /**
- * How long a suspicion may wait for confirmation or in the failover queue.
- */
+  /** How long a suspicion may wait for confirmation or in the failover queue. */
   private static final Duration PROVED_WITHIN = Duration.ofMinutes(1);
 
   private static final Actor RULES = Actor.rule("primary-dead");
@@ -52,8 +48,8 @@ final class LostRegions {
   private final Map<String, String> standing = new HashMap<>();
 
   /**
- * @param clusters supply the primary's region for incidents that did not record it
- */
+   * @param clusters supply the primary's region for incidents that did not record it
+   */
   LostRegions(Collection<Region> regions, Collection<Cluster> clusters) {
     failureDomains = regions.stream().collect(toMap(Region::code, Region::failureDomain));
     for (Cluster cluster : clusters) {
@@ -66,9 +62,11 @@ final class LostRegions {
   private record Lost(Incident incident, String region) {}
 
   /**
- * One region failure.
- * @param incidents all related incidents; without the control database each instance records its own
- */
+   * One region failure.
+   *
+   * @param incidents all related incidents; without the control database each instance records its
+   *     own
+   */
   record Loss(RegionMove move, List<Incident> incidents) {
     Loss {
       incidents = List.copyOf(incidents);
@@ -98,9 +96,7 @@ final class LostRegions {
     return losses;
   }
 
-  /**
- * Returns whether the primary failed, which includes drills with an injected fault.
- */
+  /** Returns whether the primary failed, which includes drills with an injected fault. */
   static boolean wasLost(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER -> true;
@@ -185,8 +181,8 @@ final class LostRegions {
   }
 
   /**
- * Picks the later of a cluster's two incidents, unless only the earlier one saw the promotion.
- */
+   * Picks the later of a cluster's two incidents, unless only the earlier one saw the promotion.
+   */
   private static Incident knowing(Incident before, Incident later) {
     boolean sameLoss = Objects.equals(before.oldPrimary(), later.oldPrimary());
     return sameLoss && writable(before) != null && writable(later) == null ? before : later;
@@ -210,9 +206,7 @@ final class LostRegions {
         state == State.MOVED);
   }
 
-  /**
- * A cluster counts as moved once it accepts writes.
- */
+  /** A cluster counts as moved once it accepts writes. */
   private static State state(Incident incident, Instant now) {
     if (writable(incident) != null) {
       return State.MOVED;
@@ -226,16 +220,12 @@ final class LostRegions {
     };
   }
 
-  /**
- * Returns whether the failover is only delayed, as by a cool-down.
- */
+  /** Returns whether the failover is only delayed, as by a cool-down. */
   private static boolean actsByItself(Incident incident, Instant now) {
     return incident.actsAt() != null && now.isBefore(incident.actsAt().plus(PROVED_WITHIN));
   }
 
-  /**
- * Without a witness or candidate, the incident stays a suspicion.
- */
+  /** Without a witness or candidate, the incident stays a suspicion. */
   private static State running(Incident incident, Instant now) {
     if (phase(incident, IncidentPhase.CONFIRMED).isPresent()) {
       return State.MOVING;
@@ -252,9 +242,7 @@ final class LostRegions {
     };
   }
 
-  /**
- * Later events, such as deleting the cluster, do not extend the failure.
- */
+  /** Later events, such as deleting the cluster, do not extend the failure. */
   private static Instant leftAt(Incident incident) {
     Instant latest = incident.startedAt().plus(PROVED_WITHIN);
     return phase(incident, IncidentPhase.BLOCKED)
@@ -264,9 +252,7 @@ final class LostRegions {
         .orElse(latest);
   }
 
-  /**
- * Returns the reason of the first write, or else of the latest phase.
- */
+  /** Returns the reason of the first write, or else of the latest phase. */
   private static @Nullable String said(Incident incident, State state) {
     Incident.Phase writable = writable(incident);
     if (writable != null) {
@@ -278,7 +264,8 @@ final class LostRegions {
     Incident.Phase last = incident.phases().getLast();
     // The first symptom does not explain why no failover followed.
     return state == State.LEFT && last.phase() == IncidentPhase.SUSPECTED
-        ? "no standby was promoted because the failure was not confirmed; first symptom: " + last.reason()
+        ? "no standby was promoted because the failure was not confirmed; first symptom: "
+            + last.reason()
         : last.reason();
   }
 

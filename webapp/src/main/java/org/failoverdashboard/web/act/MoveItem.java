@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The report of a region evacuation, failback or failure, with each cluster's outage.
+ *
  * @param moved how many clusters were moved
  * @param left how many were not
  * @param longestMs the longest write outage; null before the first
@@ -34,12 +35,14 @@ public record MoveItem(
     @Nullable Long lastWritableMs,
     List<Outage> outages) {
   /**
- * One cluster's outage over all attempts.
- * @param rtoMs the longest write outage, including rolled-back switchovers; before the first write it is null, or the time so far in a region failure
- * @param rpoBytes bytes of WAL that may be lost; null before a promotion
- * @param lossExcluded whether acknowledged commits are proven safe; null before a promotion
- * @param writableAt the end of the longest outage; null until then
- */
+   * One cluster's outage over all attempts.
+   *
+   * @param rtoMs the longest write outage, including rolled-back switchovers; before the first
+   *     write it is null, or the time so far in a region failure
+   * @param rpoBytes bytes of WAL that may be lost; null before a promotion
+   * @param lossExcluded whether acknowledged commits are proven safe; null before a promotion
+   * @param writableAt the end of the longest outage; null until then
+   */
   public record Outage(
       String cluster,
       @Nullable Long rtoMs,
@@ -67,8 +70,9 @@ public record MoveItem(
     }
 
     /**
- * Returns the possibly ongoing outage in a region failure. The loss of an external promotion is unknown.
- */
+     * Returns the possibly ongoing outage in a region failure. The loss of an external promotion is
+     * unknown.
+     */
     static Outage of(Incident incident, Instant now) {
       Outage told = of(incident);
       if (told.writableAt() != null || incident.state() == Incident.State.CLOSED) {
@@ -106,9 +110,7 @@ public record MoveItem(
       return lossExcluded == null ? later.lossExcluded : lossExcluded;
     }
 
-    /**
- * Returns whether a promotion happened without a recorded loss assessment.
- */
+    /** Returns whether a promotion happened without a recorded loss assessment. */
     private boolean isUnjudged() {
       return writableAt != null && lossExcluded == null;
     }
@@ -154,9 +156,7 @@ public record MoveItem(
         tries.stream().flatMap(those -> together(those, outage).stream()).toList());
   }
 
-  /**
- * Merges the attempts. The duration is unknown while one of them still blocks writes.
- */
+  /** Merges the attempts. The duration is unknown while one of them still blocks writes. */
   private static Optional<Outage> together(
       List<Incident> tries, Function<Incident, Outage> outage) {
     boolean away = tries.stream().anyMatch(MoveItem::hasWritersAway);

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The dry-run result of a region evacuation or failback.
+ *
  * @param clusters every affected cluster, movable or not
  * @param arriving how many primaries each region would gain
  * @param withoutStandby clusters left without a standby outside the closed regions
@@ -81,9 +82,7 @@ public record MovePreview(
         one.blockedBy());
   }
 
-  /**
- * Returns whether the incident is a switchover, including a drill without a fault.
- */
+  /** Returns whether the incident is a switchover, including a drill without a fault. */
   static boolean isPlanned(Incident incident) {
     return incident.kind() == Incident.Kind.SWITCHOVER
         || incident.kind() == Incident.Kind.DRILL && !LostRegions.wasLost(incident);

@@ -20,14 +20,10 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Looks up region evacuations, failbacks and failures.
- */
+/** Looks up region evacuations, failbacks and failures. */
 @ApplicationScoped
 public class Moves {
-  /**
- * An incident's id carries the time it was recorded, which can be this long after it began.
- */
+  /** An incident's id carries the time it was recorded, which can be this long after it began. */
   private static final Duration TOLD_WITHIN = Duration.ofMinutes(15);
 
   private MoveService moving;
@@ -48,9 +44,10 @@ public class Moves {
   }
 
   /**
- * Lists moves, newest first.
- * @param kind the filter; null for all evacuations and failbacks
- */
+   * Lists moves, newest first.
+   *
+   * @param kind the filter; null for all evacuations and failbacks
+   */
   List<RegionMove> newest(@Nullable String kind) {
     return switch (kind) {
       case null -> moving.moves();
@@ -68,8 +65,8 @@ public class Moves {
   }
 
   /**
- * @param id of an evacuation or failback, or of any incident of a region failure
- */
+   * @param id of an evacuation or failback, or of any incident of a region failure
+   */
   Optional<MoveItem> find(UUID id) {
     return moving
         .move(id)

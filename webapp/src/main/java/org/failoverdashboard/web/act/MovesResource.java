@@ -32,9 +32,7 @@ import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for region evacuation, failback and drills.
- */
+/** REST resource for region evacuation, failback and drills. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -42,21 +40,24 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class MovesResource {
   /**
- * The request body of an evacuation or failback.
- * @param reason required
- * @param dryRun only preview the result; default false
- * @param failureDomain include every region of the same failure domain; default false
- */
+   * The request body of an evacuation or failback.
+   *
+   * @param reason required
+   * @param dryRun only preview the result; default false
+   * @param failureDomain include every region of the same failure domain; default false
+   */
   public record MoveForm(
       @Nullable String reason, @Nullable Boolean dryRun, @Nullable Boolean failureDomain) {}
 
   /**
- * The request body of a region drill.
- * @param reason required
- * @param dryRun as in {@link MoveForm}
- * @param failureDomain as in {@link MoveForm}
- * @param fault in a lab, {@code outage} or {@code silence} to inject; by default the region is evacuated and failed back
- */
+   * The request body of a region drill.
+   *
+   * @param reason required
+   * @param dryRun as in {@link MoveForm}
+   * @param failureDomain as in {@link MoveForm}
+   * @param fault in a lab, {@code outage} or {@code silence} to inject; by default the region is
+   *     evacuated and failed back
+   */
   public record DrillForm(
       @Nullable String reason,
       @Nullable Boolean dryRun,
@@ -87,14 +88,10 @@ public class MovesResource {
       summary = "Evacuate a region: switch every primary over to another region",
       description =
           "The leader instance moves a few clusters at a time. The region is closed to"
-+ " promotions until failback. With dry_run, returns the expected result for"
-+ " each cluster.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the expected result for each cluster")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " promotions until failback. With dry_run, returns the expected result for"
+              + " each cluster.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response evacuate(
       @PathParam("code") String code,
@@ -109,13 +106,9 @@ public class MovesResource {
       summary = "Fail back to a region: return the primaries that were moved out of it",
       description =
           "Reopens the region. Each cluster is switched back once its former primary"
-+ " has caught up.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the expected result for each cluster")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " has caught up.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response bringHome(
       @PathParam("code") String code,
@@ -130,14 +123,10 @@ public class MovesResource {
       summary = "Run a region drill: evacuate, then fail back",
       description =
           "Includes only clusters whose policy allows drills. In a lab, fault (outage"
-+ " or silence) instead injects a real fault into the region's servers for 30"
-+ " seconds and returns the simulation; Idempotency-Key is then not supported.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the expected result for each cluster")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " or silence) instead injects a real fault into the region's servers for 30"
+              + " seconds and returns the simulation; Idempotency-Key is then not supported.")
+  @APIResponse(responseCode = "200", description = "Dry run: the expected result for each cluster")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("code") String code,
@@ -183,12 +172,12 @@ public class MovesResource {
       summary = "List region evacuations, failbacks and failures",
       description =
           "A region failure (LOSS) means that at least two primaries in one region or"
-+ " failure domain failed within ten seconds of each other.")
+              + " failure domain failed within ten seconds of each other.")
   @APIResponse(
       responseCode = "200",
       description =
           "Newest first: up to 100 evacuations and failbacks, or the region failures"
-+ " among recent incidents")
+              + " among recent incidents")
   public Page moves(
       @Parameter(description = "EVACUATE, RETURN or LOSS; by default EVACUATE and RETURN")
           @QueryParam("kind")
@@ -202,7 +191,7 @@ public class MovesResource {
       summary = "Get the progress or report of a region move",
       description =
           "Includes the requester or first symptom, each cluster's RTO and RPO, and why"
-+ " any cluster was not moved.")
+              + " any cluster was not moved.")
   @APIResponse(responseCode = "200", description = "The move with its clusters")
   public MoveItem move(@PathParam("id") String id) {
     return item(uuid(id));
@@ -234,7 +223,7 @@ public class MovesResource {
       summary = "End a paused region move early",
       description =
           "Waiting clusters stay where they are. Refused while a switchover is running."
-+ " Use try-again to continue later.")
+              + " Use try-again to continue later.")
   @APIResponse(responseCode = "200", description = "The move, ended")
   @APIResponse(responseCode = "409", ref = "Problem")
   public MoveItem end(@PathParam("id") String id) {

@@ -21,7 +21,8 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
 
 /**
- * REST resource for reading operations and their results. Its path is the root, so that other resources can add paths below operations.
+ * REST resource for reading operations and their results. Its path is the root, so that other
+ * resources can add paths below operations.
  */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
@@ -34,7 +35,9 @@ public class OperationsResource {
   @GET
   @Path("operations")
   @org.eclipse.microprofile.openapi.annotations.Operation(summary = "List operations, newest first")
-  @APIResponse(responseCode = "200", description = "A page of operations with their states and steps")
+  @APIResponse(
+      responseCode = "200",
+      description = "A page of operations with their states and steps")
   public Page<Operation> operations(@BeanParam PageQuery page) {
     Visible visible = caller.visible();
     return page.by(

@@ -31,7 +31,8 @@ import org.failoverdashboard.web.live.status.SimulationItem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST resource for requesting cluster operations. Any instance records them, and the leader instance executes them.
+ * REST resource for requesting cluster operations. Any instance records them, and the leader
+ * instance executes them.
  */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
@@ -40,15 +41,16 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class OrdersResource {
   /**
- * An accepted operation.
- * @param link its status URL
- */
+   * An accepted operation.
+   *
+   * @param link its status URL
+   */
   public record OperationItem(URI link, org.failoverdashboard.failover.api.Operation operation) {}
 
   private static final String KEY = "Idempotency-Key";
   private static final String KEY_MEANS =
       "Up to 200 characters. Repeating a request with the same key does not create a"
-+ " second operation";
+          + " second operation";
 
   @Inject private OrderService ordering;
   @Inject private LabDrills labDrills;
@@ -63,14 +65,10 @@ public class OrdersResource {
       summary = "Switch over from a healthy primary to a standby, without data loss",
       description =
           "The target is a node or, with Patroni, a standby cluster. With dry_run, only"
-+ " the decision is returned. Otherwise the leader instance starts the"
-+ " operation within a minute, or it expires.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the decision and its inputs")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " the decision is returned. Otherwise the leader instance starts the"
+              + " operation within a minute, or it expires.")
+  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response switchover(
       @PathParam("name") String name,
@@ -85,16 +83,12 @@ public class OrdersResource {
       summary = "Fail over manually from a failed primary",
       description =
           "List the guards to override by id, such as cool-down or loss-not-allowed. A"
-+ " dry run shows the vetoes and the bytes at risk. If the primary accepts"
-+ " writes, use a switchover instead. If data may be lost and the policy"
-+ " requires approval, the operation stays in AWAITS_APPROVAL until another"
-+ " user calls POST /operations/{id}/approve.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the decision and its inputs")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " dry run shows the vetoes and the bytes at risk. If the primary accepts"
+              + " writes, use a switchover instead. If data may be lost and the policy"
+              + " requires approval, the operation stays in AWAITS_APPROVAL until another"
+              + " user calls POST /operations/{id}/approve.")
+  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response failover(
       @PathParam("name") String name,
@@ -109,16 +103,12 @@ public class OrdersResource {
       summary = "Run a drill: switch over, then switch back once the former primary streams",
       description =
           "The policy must allow drills. The incidents are marked as drills and report"
-+ " RTO and RPO. The switchback is skipped if the rejoin takes over ten minutes"
-+ " or another operation is requested. In a lab, fault (outage or silence)"
-+ " instead injects a real fault into the primary for 30 seconds and returns"
-+ " the simulation; Idempotency-Key is then not supported.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the decision and its inputs")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " RTO and RPO. The switchback is skipped if the rejoin takes over ten minutes"
+              + " or another operation is requested. In a lab, fault (outage or silence)"
+              + " instead injects a real fault into the primary for 30 seconds and returns"
+              + " the simulation; Idempotency-Key is then not supported.")
+  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response drill(
       @PathParam("name") String name,
@@ -135,14 +125,10 @@ public class OrdersResource {
       summary = "Adopt a node as the primary when the records and the servers disagree",
       description =
           "Publishes the target as the primary if it accepts writes, and fences every"
-+ " other writable node. A dry run shows the data that exists on only one side."
-+ " The target may be the current primary.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the decision and its inputs")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " other writable node. A dry run shows the data that exists on only one side."
+              + " The target may be the current primary.")
+  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response adopt(
       @PathParam("name") String name,
@@ -157,14 +143,10 @@ public class OrdersResource {
       summary = "Let the primary commit without its unavailable synchronous standbys",
       description =
           "Releases waiting and new commits. They are lost if the primary fails before"
-+ " a standby streams again. The event cluster.commits_alone records the"
-+ " previous synchronous_standby_names; restore it when the standbys return.")
-  @APIResponse(
-      responseCode = "200",
-      description = "Dry run: the decision and its inputs")
-  @APIResponse(
-      responseCode = "202",
-      description = "Accepted; Location has the status URL")
+              + " a standby streams again. The event cluster.commits_alone records the"
+              + " previous synchronous_standby_names; restore it when the standbys return.")
+  @APIResponse(responseCode = "200", description = "Dry run: the decision and its inputs")
+  @APIResponse(responseCode = "202", description = "Accepted; Location has the status URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response commitAlone(
       @PathParam("name") String name,
@@ -179,9 +161,7 @@ public class OrdersResource {
         .build();
   }
 
-  /**
- * Does not reveal the existence of a target cluster that the caller cannot operate.
- */
+  /** Does not reveal the existence of a target cluster that the caller cannot operate. */
   private void requireTarget(String name, @Nullable String target) {
     Cluster cluster = inventory.cluster(name).orElse(null);
     if (cluster != null

@@ -6,6 +6,7 @@ import org.failoverdashboard.failover.api.RunningObserver;
 
 /**
  * The Failover Dashboard components that are configured to be in a region.
+ *
  * @param observers the instances in the region
  * @param observersElsewhere how many run in other regions
  * @param observersUnplaced how many have no configured region
@@ -20,9 +21,10 @@ public record PartsThere(
     boolean redis) {
 
   /**
- * An instance in the region.
- * @param leads whether it is the leader instance
- */
+   * An instance in the region.
+   *
+   * @param leads whether it is the leader instance
+   */
   public record ObserverThere(String name, boolean leads) {}
 
   public PartsThere {
@@ -30,9 +32,9 @@ public record PartsThere(
   }
 
   /**
- * @param controlRegion the region of the control database, if configured
- * @param redisRegion the region of Redis, if configured
- */
+   * @param controlRegion the region of the control database, if configured
+   * @param redisRegion the region of Redis, if configured
+   */
   static PartsThere of(
       String region,
       List<RunningObserver> all,

@@ -24,9 +24,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for the failover readiness of clusters.
- */
+/** REST resource for the failover readiness of clusters. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Act")
@@ -37,14 +35,17 @@ public class ReadinessResource {
   @Inject private Caller caller;
 
   /**
- * The readiness of one cluster.
- * @param ready whether a primary failure would be handled automatically; false while the primary is unavailable, and otherwise null before the first check
- * @param needsSomebody whether an operator must act
- * @param watchedOnly whether the cluster is only monitored
- * @param findings most severe first
- * @param verdict the overall state, from which the flags are derived
- * @param explanation the predicted decision behind the verdict; null in lists and while there is no working primary
- */
+   * The readiness of one cluster.
+   *
+   * @param ready whether a primary failure would be handled automatically; false while the primary
+   *     is unavailable, and otherwise null before the first check
+   * @param needsSomebody whether an operator must act
+   * @param watchedOnly whether the cluster is only monitored
+   * @param findings most severe first
+   * @param verdict the overall state, from which the flags are derived
+   * @param explanation the predicted decision behind the verdict; null in lists and while there is
+   *     no working primary
+   */
   public record ReadinessItem(
       String cluster,
       @Nullable Boolean ready,
@@ -66,10 +67,11 @@ public class ReadinessResource {
   }
 
   /**
- * The readiness of all clusters.
- * @param sentence a summary of the counts
- * @param items most urgent first
- */
+   * The readiness of all clusters.
+   *
+   * @param sentence a summary of the counts
+   * @param items most urgent first
+   */
   public record FleetReadiness(
       String sentence, int clusters, long ready, long needSomebody, List<ReadinessItem> items) {
     static FleetReadiness of(List<ReadinessItem> items) {
@@ -88,10 +90,12 @@ public class ReadinessResource {
       summary = "Get a cluster's failover verdict and readiness findings",
       description =
           "The verdict always reflects the current state. The checks use a new"
-+ " connection to every server, about every 30 seconds or at once with"
-+ " now=true. Each finding has the impact, the fix and the SQL to run. The"
-+ " checks are listed in docs/readiness.md.")
-  @APIResponse(responseCode = "200", description = "The verdict and the findings, most severe first")
+              + " connection to every server, about every 30 seconds or at once with"
+              + " now=true. Each finding has the impact, the fix and the SQL to run. The"
+              + " checks are listed in docs/readiness.md.")
+  @APIResponse(
+      responseCode = "200",
+      description = "The verdict and the findings, most severe first")
   public ReadinessItem cluster(
       @PathParam("name") String name, @QueryParam("now") @DefaultValue("false") boolean now)
       throws InterruptedException {

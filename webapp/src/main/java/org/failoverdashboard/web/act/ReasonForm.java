@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request body that has only a reason.
+ *
  * @param reason required
  */
 public record ReasonForm(@Nullable String reason) {

@@ -7,23 +7,22 @@ import org.failoverdashboard.failover.api.OrderService;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates and converts the body and headers of an operation request.
- */
+/** Validates and converts the body and headers of an operation request. */
 final class Requests {
   private static final int LONGEST_KEY = 200;
 
   private Requests() {}
 
   /**
- * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
- */
+   * @throws InvalidInputException if the body is missing, an override is null, or a fault is given
+   */
   static OrderService.Request of(String cluster, Operation.Kind kind, @Nullable OrderForm form) {
     if (form == null) {
       throw new InvalidInputException("", "The request has no body; send at least a reason.");
     }
     if (form.fault() != null) {
-      throw new InvalidInputException("fault", "is valid only for drills: POST /clusters/{name}/drill");
+      throw new InvalidInputException(
+          "fault", "is valid only for drills: POST /clusters/{name}/drill");
     }
     return new OrderService.Request(cluster, kind, form.target(), lifts(form), form.reason());
   }
@@ -46,8 +45,8 @@ final class Requests {
   }
 
   /**
- * @throws InvalidInputException if a key was sent; lab faults do not support one
- */
+   * @throws InvalidInputException if a key was sent; lab faults do not support one
+   */
   static void refuseKey(@Nullable String header) {
     if (header != null) {
       throw new InvalidInputException(

@@ -17,9 +17,7 @@ import org.failoverdashboard.failover.api.StormBrakeService;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for the mass-failover circuit breaker.
- */
+/** REST resource for the mass-failover circuit breaker. */
 @Path("storm-brake")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -27,15 +25,16 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class StormBrakeResource {
   /**
- * The state of the circuit breaker.
- * @param on whether it blocks automatic failovers
- * @param observer the responding instance; each has its own breaker
- * @param leads whether that is the leader instance
- * @param failing how many clusters failed together; null unless tripped
- * @param watched how many are monitored; null unless tripped
- * @param lastingMs the time since it tripped; null unless tripped
- * @param reason a description
- */
+   * The state of the circuit breaker.
+   *
+   * @param on whether it blocks automatic failovers
+   * @param observer the responding instance; each has its own breaker
+   * @param leads whether that is the leader instance
+   * @param failing how many clusters failed together; null unless tripped
+   * @param watched how many are monitored; null unless tripped
+   * @param lastingMs the time since it tripped; null unless tripped
+   * @param reason a description
+   */
   public record BrakeItem(
       boolean on,
       String observer,
@@ -48,7 +47,13 @@ public class StormBrakeResource {
       Storm storm = state.storm();
       return storm == null
           ? new BrakeItem(
-              false, state.observer(), state.leads(), null, null, null, "the circuit breaker has not tripped")
+              false,
+              state.observer(),
+              state.leads(),
+              null,
+              null,
+              null,
+              "the circuit breaker has not tripped")
           : new BrakeItem(
               true,
               state.observer(),
@@ -56,7 +61,8 @@ public class StormBrakeResource {
               storm.failing(),
               storm.watched(),
               storm.lasting().toMillis(),
-              storm.sentence() + ": automatic failover is blocked until the circuit breaker is released");
+              storm.sentence()
+                  + ": automatic failover is blocked until the circuit breaker is released");
     }
   }
 
@@ -68,9 +74,9 @@ public class StormBrakeResource {
       summary = "Get the state of the mass-failover circuit breaker",
       description =
           "It trips when a third of all clusters, and at least three, fail together and"
-+ " no region or failure domain outage explains it. It resets when such an"
-+ " outage does, or after all clusters have been healthy for a while. Each"
-+ " instance has its own state.")
+              + " no region or failure domain outage explains it. It resets when such an"
+              + " outage does, or after all clusters have been healthy for a while. Each"
+              + " instance has its own state.")
   @APIResponse(responseCode = "200", description = "The state and the number of failing clusters")
   public BrakeItem state() {
     return BrakeItem.of(braking.state());
@@ -82,7 +88,7 @@ public class StormBrakeResource {
       summary = "Release the circuit breaker for the clusters that are failing now",
       description =
           "Takes effect on this instance at once, and on the others in about a second."
-+ " Later failures can trip it again.")
+              + " Later failures can trip it again.")
   @APIResponse(responseCode = "200", description = "The released circuit breaker")
   @APIResponse(responseCode = "409", ref = "Problem")
   public BrakeItem release(@Nullable ReasonForm form) {

@@ -19,9 +19,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for taking over a cluster from another installation.
- */
+/** REST resource for taking over a cluster from another installation. */
 @Path("clusters/{name}/take-over")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -34,9 +32,10 @@ public class TakeOverResource {
   @Inject private Time time;
 
   /**
- * The result of a takeover.
- * @param actsFrom until then the cluster is only monitored
- */
+   * The result of a takeover.
+   *
+   * @param actsFrom until then the cluster is only monitored
+   */
   public record TakenOver(String cluster, Instant actsFrom) {}
 
   @POST
@@ -44,10 +43,13 @@ public class TakeOverResource {
       summary = "Take over a cluster that another installation manages",
       description =
           "Each installation marks the servers it manages and leaves those marked by"
-+ " another alone. After the takeover, the other installation only monitors the"
-+ " cluster. It learns of this through the primary, so stop it first if no"
-+ " server accepts writes.")
-  @APIResponse(responseCode = "200", description = "Taken over; includes the time from which this installation manages the cluster")
+              + " another alone. After the takeover, the other installation only monitors the"
+              + " cluster. It learns of this through the primary, so stop it first if no"
+              + " server accepts writes.")
+  @APIResponse(
+      responseCode = "200",
+      description =
+          "Taken over; includes the time from which this installation manages the cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public TakenOver takeOver(@PathParam("name") String name, @Nullable ReasonForm form) {
     return inventory

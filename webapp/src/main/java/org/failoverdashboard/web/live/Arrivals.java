@@ -11,12 +11,11 @@ import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings browsers up to date when they connect, after they fall behind, and after an inventory change. Not thread-safe.
+ * Brings browsers up to date when they connect, after they fall behind, and after an inventory
+ * change. Not thread-safe.
  */
 final class Arrivals {
-  /**
- * Limits the batch, because other browsers receive nothing meanwhile.
- */
+  /** Limits the batch, because other browsers receive nothing meanwhile. */
   private static final int AT_ONCE = 50;
 
   private final Message.Latest backlog;
@@ -48,9 +47,11 @@ final class Arrivals {
   }
 
   /**
- * Sends one batch of browsers what they missed. Pending broadcasts must be sent first, because the snapshot includes them.
- * @param admitted called for each browser
- */
+   * Sends one batch of browsers what they missed. Pending broadcasts must be sent first, because
+   * the snapshot includes them.
+   *
+   * @param admitted called for each browser
+   */
   void welcome(Now now, Consumer<BrowserChannel> admitted) {
     for (int i = 0; i < AT_ONCE; i++) {
       var next = waiting.entrySet().iterator();
@@ -65,9 +66,7 @@ final class Arrivals {
     }
   }
 
-  /**
- * A change of permissions changes the epoch, which forces a snapshot.
- */
+  /** A change of permissions changes the epoch, which forces a snapshot. */
   private List<Frame> missing(Visible visible, Optional<Change.Seen> seen, Now now) {
     Now its = new Now(now.epoch() + visible.mark(), now.seq());
     return seen.filter(it -> it.epoch().equals(its.epoch()) && it.seq() <= its.seq())
@@ -75,9 +74,7 @@ final class Arrivals {
         .orElseGet(() -> everything(visible, its));
   }
 
-  /**
- * A browser that disconnects midway resumes from the last message it received.
- */
+  /** A browser that disconnects midway resumes from the last message it received. */
   private Optional<List<Frame>> missed(Visible visible, Change.Seen seen) {
     return after(visible, seen.seq())
         .map(messages -> {

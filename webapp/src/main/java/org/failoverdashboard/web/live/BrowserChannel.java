@@ -10,14 +10,17 @@ import org.failoverdashboard.access.api.Visible;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bounded send queue of one browser, with at most one frame in flight. Queued messages are merged, and under load only the newest per key is kept. On overflow the queue is dropped and the browser gets a snapshot once it reads again, so a slow browser never delays others.
+ * The bounded send queue of one browser, with at most one frame in flight. Queued messages are
+ * merged, and under load only the newest per key is kept. On overflow the queue is dropped and the
+ * browser gets a snapshot once it reads again, so a slow browser never delays others.
  */
 final class BrowserChannel {
   /**
- * Queue limits.
- * @param frames shared frames queued unchanged
- * @param messages distinct keys kept beyond that
- */
+   * Queue limits.
+   *
+   * @param frames shared frames queued unchanged
+   * @param messages distinct keys kept beyond that
+   */
   record Room(int frames, int messages) {}
 
   private static final int MOST_SECONDS = 60;
@@ -57,18 +60,12 @@ final class BrowserChannel {
     AWAITS_SNAPSHOT
   }
 
-  /**
- * Receives channel events; must not block.
- */
+  /** Receives channel events; must not block. */
   interface Listener {
-    /**
- * Called after a frame with live changes was sent.
- */
+    /** Called after a frame with live changes was sent. */
     void sent(Frame frame);
 
-    /**
- * Called when a browser that fell behind needs a snapshot.
- */
+    /** Called when a browser that fell behind needs a snapshot. */
     void readsAgain(BrowserChannel channel);
   }
 
@@ -220,9 +217,7 @@ final class BrowserChannel {
     pump();
   }
 
-  /**
- * The transport to one browser.
- */
+  /** The transport to one browser. */
   interface Wire {
     /** "Try again later" (IANA WebSocket close codes): the client may return at once. */
     int TRY_AGAIN_LATER = 1013;

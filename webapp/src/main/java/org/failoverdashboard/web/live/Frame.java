@@ -15,7 +15,8 @@ import java.util.zip.DeflaterOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A WebSocket frame holding one JSON message or an array of them. Batching pays because the cost is mostly per send.
+ * A WebSocket frame holding one JSON message or an array of them. Batching pays because the cost is
+ * mostly per send.
  */
 final class Frame {
   /**
@@ -38,9 +39,7 @@ final class Frame {
 
   private volatile @Nullable ByteBuffer packed;
 
-  /**
- * Caches the last merged frame, which many browsers share.
- */
+  /** Caches the last merged frame, which many browsers share. */
   private volatile @Nullable Frame joined;
 
   private Frame(List<Message> messages, boolean shared) {

@@ -6,9 +6,7 @@ import jakarta.websocket.server.ServerEndpointConfig;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Registers the WebSocket endpoint with the container.
- */
+/** Registers the WebSocket endpoint with the container. */
 public class LiveAddress implements ServerApplicationConfig {
   public static final String PATH = "/ws/v1/live";
 

@@ -20,8 +20,13 @@ import org.failoverdashboard.web.live.LiveFeed.Change;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The WebSocket endpoint {@code /ws/v1/live}, which sends a snapshot and then every change. A client resumes with {@code ?epoch=&since=}. The handshake is authenticated and origin-checked, and permissions are rechecked while connected. The subprotocol {@value Frame#PACKED_PROTOCOL} enables deflated binary frames.
- * <p>A client that sends anything is disconnected. Partial-message handlers are used because the container limits only their size, and only for programmatic endpoints.
+ * The WebSocket endpoint {@code /ws/v1/live}, which sends a snapshot and then every change. A
+ * client resumes with {@code ?epoch=&since=}. The handshake is authenticated and origin-checked,
+ * and permissions are rechecked while connected. The subprotocol {@value Frame#PACKED_PROTOCOL}
+ * enables deflated binary frames.
+ *
+ * <p>A client that sends anything is disconnected. Partial-message handlers are used because the
+ * container limits only their size, and only for programmatic endpoints.
  */
 @Dependent
 public class LiveEndpoint extends Endpoint {
@@ -59,9 +64,7 @@ public class LiveEndpoint extends Endpoint {
     }
   }
 
-  /**
- * Abrupt disconnects are routine, so they are logged at debug level.
- */
+  /** Abrupt disconnects are routine, so they are logged at debug level. */
   @Override
   public void onError(Session session, Throwable failure) {
     LOG.log(System.Logger.Level.DEBUG, "A WebSocket session failed", failure);
@@ -104,8 +107,9 @@ public class LiveEndpoint extends Endpoint {
     }
 
     /**
- * Returns any failure instead of throwing, so that the channel always completes; null on success.
- */
+     * Returns any failure instead of throwing, so that the channel always completes; null on
+     * success.
+     */
     private @Nullable Throwable write(Supplier<@Nullable Frame> next) {
       try {
         Frame frame = next.get();

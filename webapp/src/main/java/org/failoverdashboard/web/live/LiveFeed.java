@@ -31,22 +31,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers and serializes changes, and broadcasts them to all browsers in batches.
- * <p>Invariant: only one thread uses it, so messages arrive in sequence order and a snapshot falls exactly between two numbers.
+ *
+ * <p>Invariant: only one thread uses it, so messages arrive in sequence order and a snapshot falls
+ * exactly between two numbers.
  */
 final class LiveFeed {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final int BACKLOG = 4_096;
 
-  /**
- * No keepalive is sent within this time after a message.
- */
+  /** No keepalive is sent within this time after a message. */
   private static final Duration LATELY = Duration.ofMillis(900);
 
   private static final String NUMBERS = "numbers";
 
-  /**
- * After this time the browser must reconnect and authenticate again.
- */
+  /** After this time the browser must reconnect and authenticate again. */
   private static final Duration LONGEST_SESSION = Duration.ofHours(1);
 
   private final String run;
@@ -122,9 +120,7 @@ final class LiveFeed {
     }
   }
 
-  /**
- * Sends the pending changes and snapshots that are due.
- */
+  /** Sends the pending changes and snapshots that are due. */
   void flush() {
     long now = time.nanoTime();
     if (!outgoing.isEmpty() || pacer.nextDue(now).equals(OptionalLong.of(0))) {
@@ -169,9 +165,7 @@ final class LiveFeed {
     return channels.size();
   }
 
-  /**
- * Reuses keys, so that only as many events are kept as a page shows.
- */
+  /** Reuses keys, so that only as many events are kept as a page shows. */
   private String place() {
     return "event:" + happened++ % Pictures.EVENTS;
   }
@@ -315,9 +309,7 @@ final class LiveFeed {
     return writer.write(key, seq, time.nanoTime(), numbered);
   }
 
-  /**
- * Remembers the instance states already sent, so that only changes are sent again.
- */
+  /** Remembers the instance states already sent, so that only changes are sent again. */
   private static final class ToldObservers {
     private List<ObserverHead> heads = List.of();
     private final Map<String, Map<String, Sees>> seen = new HashMap<>();
@@ -341,16 +333,15 @@ final class LiveFeed {
     }
   }
 
-  /**
- * An input event of the feed.
- */
+  /** An input event of the feed. */
   sealed interface Change {
     record ViewChanged(Pacer.Due due) implements Change {}
 
     /**
- * A cluster's readiness changed.
- * @param due the view read after the change; a newer one may already have been sent
- */
+     * A cluster's readiness changed.
+     *
+     * @param due the view read after the change; a newer one may already have been sent
+     */
     record ReadinessMoved(Pacer.Due due, ClusterStatus.Ready readiness) implements Change {}
 
     record IncidentMoved(Incident incident, long sinceNanos) implements Change {}

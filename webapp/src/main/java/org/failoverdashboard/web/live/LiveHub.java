@@ -33,9 +33,7 @@ import org.failoverdashboard.web.live.status.Pictures;
 import org.failoverdashboard.web.metrics.PushMetrics;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queues CDI events for the thread that pushes updates to browsers.
- */
+/** Queues CDI events for the thread that pushes updates to browsers. */
 @ApplicationScoped
 public class LiveHub {
   private static final System.Logger LOG = System.getLogger(LiveHub.class.getName());
@@ -53,9 +51,7 @@ public class LiveHub {
   /** About what 1,000 nodes say in a second. */
   private static final int TAKEN_AT_ONCE = 2_000;
 
-  /**
- * Lock-free, because producers hold a cluster lock and must not block.
- */
+  /** Lock-free, because producers hold a cluster lock and must not block. */
   private final BlockingQueue<Change> changes = new LinkedTransferQueue<>();
 
   @Inject private Pictures pictures;
@@ -67,9 +63,7 @@ public class LiveHub {
   @Inject private Time time;
   @Inject private PushMetrics metrics;
 
-  /**
- * Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering").
- */
+  /** Runs before other listeners to keep the display latency low (CDI 4.1, "Observer ordering"). */
   void changed(@Observes @Priority(0) ClusterViewChanged changed) {
     ClusterView shown = simulations.shown(changed.view());
     changes.add(new Change.ViewChanged(new Pacer.Due(shown, changed.at(), changed.atNanos())));

@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the push thread and its one-second timer.
- * <p>It is a platform thread, because a virtual thread would queue behind the processing of probe results.
+ *
+ * <p>It is a platform thread, because a virtual thread would queue behind the processing of probe
+ * results.
  */
 @Singleton
 @Startup

@@ -12,6 +12,7 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * A serialized push message, shared by all sessions.
+ *
  * @param key its subject; a newer message with the same key supersedes it
  * @param sinceNanos monotonic time of the change
  * @param audience the sessions that receive it
@@ -22,9 +23,7 @@ record Message(String key, long seq, String text, long sinceNanos, Audience audi
     return new Message(key, seq, text, sinceNanos, others);
   }
 
-  /**
- * Selects recipients by the clusters they may view.
- */
+  /** Selects recipients by the clusters they may view. */
   @FunctionalInterface
   interface Audience {
     /** What speaks of no cluster. */
@@ -37,16 +36,12 @@ record Message(String key, long seq, String text, long sinceNanos, Audience audi
 
     boolean includes(Visible visible);
 
-    /**
- * Selects sessions that may view the cluster.
- */
+    /** Selects sessions that may view the cluster. */
     static Audience of(String cluster) {
       return visible -> visible.sees(cluster);
     }
 
-    /**
- * Selects sessions with exactly this visibility.
- */
+    /** Selects sessions with exactly this visibility. */
     static Audience just(Visible which) {
       return which::equals;
     }

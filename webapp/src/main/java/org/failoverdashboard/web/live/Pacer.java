@@ -16,8 +16,11 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Throttles cluster updates to browsers. State changes go out at once, text changes are rate-limited per cluster, and metrics wait for spare bandwidth.
- * <p>{@link Novelty} classifies a change, {@link NumbersBudget} limits the bandwidth, and {@link Rhythm} times the batches.
+ * Throttles cluster updates to browsers. State changes go out at once, text changes are
+ * rate-limited per cluster, and metrics wait for spare bandwidth.
+ *
+ * <p>{@link Novelty} classifies a change, {@link NumbersBudget} limits the bandwidth, and {@link
+ * Rhythm} times the batches.
  */
 final class Pacer {
   /**
@@ -156,9 +159,7 @@ final class Pacer {
 
   /** How much a view of a cluster differs from the one before; a pure function. */
   private enum Novelty {
-    /**
- * A state change, sent at once.
- */
+    /** A state change, sent at once. */
     STATE,
     /** A sentence, or since when something is so. */
     WORDS,
@@ -213,8 +214,9 @@ final class Pacer {
   }
 
   /**
- * Times the broadcast batches. With few browsers nothing waits. With many, a short delay merges bursts of changes into one frame.
- */
+   * Times the broadcast batches. With few browsers nothing waits. With many, a short delay merges
+   * bursts of changes into one frame.
+   */
   static final class Rhythm {
     private static final Duration LONGEST_REST = Duration.ofMillis(100);
 
@@ -260,9 +262,10 @@ final class Pacer {
   }
 
   /**
- * Limits the bandwidth for node metrics, so that state changes are not delayed.
- * <p>Invariant: metrics use at most {@link #BYTES_PER_SECOND} across all browsers.
- */
+   * Limits the bandwidth for node metrics, so that state changes are not delayed.
+   *
+   * <p>Invariant: metrics use at most {@link #BYTES_PER_SECOND} across all browsers.
+   */
   static final class NumbersBudget {
     private static final double BYTES_PER_SECOND = 20_000_000;
 

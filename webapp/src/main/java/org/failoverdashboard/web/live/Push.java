@@ -18,7 +18,8 @@ import org.failoverdashboard.web.live.status.Picture.Degraded;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The WebSocket message types. {@code seq} numbers the changes within an {@code epoch}; {@code at} is the server's wall-clock time of the change.
+ * The WebSocket message types. {@code seq} numbers the changes within an {@code epoch}; {@code at}
+ * is the server's wall-clock time of the change.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({

@@ -13,7 +13,8 @@ import org.failoverdashboard.web.live.status.ObserverStatus;
 import org.failoverdashboard.web.live.status.Picture;
 
 /**
- * Caches serialized dashboard snapshots for one second per visibility, so that simultaneous connections share one.
+ * Caches serialized dashboard snapshots for one second per visibility, so that simultaneous
+ * connections share one.
  */
 final class Snapshots {
   private static final Duration YOUNG = Duration.ofSeconds(1);

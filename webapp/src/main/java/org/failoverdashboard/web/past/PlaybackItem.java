@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster's recorded states over a time range, for playback.
+ *
  * @param observer the recording instance; null if there was none
  * @param complete false if the changes were truncated
  * @param frames each is valid until the next

@@ -19,9 +19,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for playing back a cluster's history.
- */
+/** REST resource for playing back a cluster's history. */
 @Path("clusters/{name}/playback")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -35,7 +33,7 @@ public class PlaybackResource {
       summary = "Get a cluster's state changes in a time range",
       description =
           "Returns one instance's view, preferably the responding one's, with node"
-+ " samples. Limited to 24 hours and 2,000 changes.")
+              + " samples. Limited to 24 hours and 2,000 changes.")
   @APIResponse(responseCode = "200", description = "The frames in the order of time")
   public PlaybackItem playback(
       @PathParam("name") String name,

@@ -26,7 +26,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.act.DecisionItem;
 import org.jspecify.annotations.Nullable;
 
-/** Recorded history under another policy. */
+/** REST resource that replays recorded decisions under a different policy. */
 @Path("clusters/{name}/redecide")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class RedecideResource {
   /**
-   * Which recorded time is decided about again, and under which policy.
+   * The request body of a replay.
    *
    * @param from ISO-8601, required
    * @param to ISO-8601, required
-   * @param policy what differs from the policy that stood then; all else stays as it was
+   * @param policy the values to change in the policy of that time
    */
   public record RedecideForm(
       @Nullable String from, @Nullable String to, @Nullable PolicyForm policy) {}
@@ -51,17 +51,19 @@ public class RedecideResource {
 
   @POST
   @Operation(
-      summary = "What would have been decided about recorded moments under another policy",
+      summary = "Replay recorded decisions under a different policy",
       description =
-          "Changes nothing. The moments are those at which the leader decided about a primary in"
-              + " trouble: whenever a decision became another, and once a second, later more"
-              + " rarely, meanwhile. Where only one of both would have acted, nothing is compared"
-              + " until the trouble ended. How often is probed, and what other observers made of"
-              + " it, stays as it was. At most 31 days.")
-  @APIResponse(responseCode = "200", description = "Both decisions, wherever one became another")
+          "Changes nothing. Replays the snapshots that the leader instance recorded"
+              + " during primary problems: one per change of decision, and up to one per"
+              + " second in between. Once only one policy would have acted, the rest of that"
+              + " incident is skipped. Probe timing and other instances' votes stay as"
+              + " recorded. Limited to 31 days.")
+  @APIResponse(
+      responseCode = "200",
+      description = "The original and the replayed decision at each change")
   public RedecisionItem redecide(@PathParam("name") String name, @Nullable RedecideForm form) {
     if (form == null) {
-      throw new InvalidInputException("", "The request has no body; say from, to and policy.");
+      throw new InvalidInputException("", "The request has no body; send from, to and policy.");
     }
     Cluster cluster =
         inventory
@@ -69,9 +71,9 @@ public class RedecideResource {
             .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
     PolicyForm policy = form.policy();
     if (policy == null || policy.equals(PolicyForm.EMPTY)) {
-      throw new InvalidInputException("policy", "says nothing; name at least one value to change");
+      throw new InvalidInputException("policy", "is empty; name at least one value to change");
     }
-    // What is wrong with it is told even where nothing was recorded.
+    // Validate the policy even if there is nothing to replay.
     policy.over(cluster.policy());
     Span span = Span.read(form.from(), form.to(), LONGEST, time.now());
     Redecision redecision =
@@ -80,9 +82,9 @@ public class RedecideResource {
   }
 
   /**
-   * What would have been decided under another policy; each value is told at {@link Redecision}.
+   * The REST representation of a {@link Redecision}.
    *
-   * @param differs true when at least one step does
+   * @param differs whether any step differs
    */
   record RedecisionItem(
       String cluster,

@@ -7,7 +7,7 @@ import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of the past that somebody asks for.
+ * A validated time range in the past.
  *
  * @param from before {@code to}
  */
@@ -24,15 +24,15 @@ record Span(Instant from, Instant to) {
     Instant begin = at(FROM, from);
     Instant end = at("to", to);
     if (begin.isAfter(now)) {
-      throw new InvalidInputException(FROM, "lies in the future: it is " + now + " now");
+      throw new InvalidInputException(FROM, "is in the future: it is " + now + " now");
     }
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
-          FROM, "must be before `to`; the range from " + begin + " to " + end + " holds nothing");
+          FROM, "must be before `to`; the range from " + begin + " to " + end + " is empty");
     }
     if (Duration.between(begin, end).compareTo(longest) > 0) {
       throw new InvalidInputException(
-          FROM, "must not lie more than " + longest.toHours() + " hours before `to`");
+          FROM, "must not be more than " + longest.toHours() + " hours before `to`");
     }
     return new Span(begin, end.isAfter(now) ? now : end);
   }

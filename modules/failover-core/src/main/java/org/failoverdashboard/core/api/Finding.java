@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A problem found by a readiness check, with its impact and fix.
+ *
  * @param check the check's id in docs/readiness.md
  * @param node the affected server, where the statement must run; null for the whole cluster
  * @param consequence the impact, as a sentence
@@ -19,27 +20,17 @@ public record Finding(
     String remedy,
     @Nullable String statement) {
 
-  /**
- * The impact of a finding, most severe first.
- */
+  /** The impact of a finding, most severe first. */
   public enum Severity {
-    /**
- * This standby, or for a cluster-wide finding any standby, cannot be promoted.
- */
+    /** This standby, or for a cluster-wide finding any standby, cannot be promoted. */
     FORBIDS_BOTH("blocks failover and switchover"),
-    /**
- * Only a manual failover is possible.
- */
+    /** Only a manual failover is possible. */
     FORBIDS_FAILOVER("blocks automatic failover"),
-    /**
- * Commits block, now or after a promotion.
- */
+    /** Commits block, now or after a promotion. */
     HOLDS_WRITES_UP("blocks writes"),
     /** Of a standby: no switchover to it. Of the primary or the cluster: none at all. */
     FORBIDS_SWITCHOVER("blocks switchover"),
-    /**
- * A former primary or a standby would rejoin late or only manually.
- */
+    /** A former primary or a standby would rejoin late or only manually. */
     LONG_WAY_BACK("delays rejoin"),
     WORTH_KNOWING("advice");
 
@@ -62,9 +53,7 @@ public record Finding(
     }
   }
 
-  /**
- * Returns whether both findings have the same check and node.
- */
+  /** Returns whether both findings have the same check and node. */
   public boolean sameAs(Finding other) {
     return check.equals(other.check) && Objects.equals(node, other.node);
   }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of the checks on whether a cluster could be failed over or switched over.
+ *
  * @param askedAt wall-clock time of the checks
  * @param askedNanos monotonic time of the checks
  * @param primary the name of the published primary at that time; null if none
@@ -29,8 +30,9 @@ public record Readiness(
   }
 
   /**
- * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other checks only prevent its promotion.
- */
+   * Checks that prevent detaching a standby, so that its final WAL position is unknown. Other
+   * checks only prevent its promotion.
+   */
   private static final Set<String> KEEP_FROM_CUT =
       Set.of(
           "password-refused",
@@ -43,51 +45,40 @@ public record Readiness(
           "upstream-fixed",
           "upstream-unreadable");
 
-  /**
- * A result without findings.
- */
+  /** A result without findings. */
   public static final Readiness CLEAR = new Readiness(Instant.EPOCH, 0, null, false, List.of());
 
-  /**
- * Returns this result marked as monitored only.
- */
+  /** Returns this result marked as monitored only. */
   public Readiness asWatchedOnly() {
     return new Readiness(askedAt, askedNanos, primary, true, findings);
   }
 
-  /**
- * Returns whether that check prevents detaching a standby.
- */
+  /** Returns whether that check prevents detaching a standby. */
   public static boolean keepsFromCut(String check) {
     return KEEP_FROM_CUT.contains(check);
   }
 
-  /**
- * Returns whether a failed primary would be replaced by one that accepts writes.
- */
+  /** Returns whether a failed primary would be replaced by one that accepts writes. */
   public boolean ready() {
     return unmet().isEmpty();
   }
 
-  /**
- * Returns the cluster-wide findings that make it not ready, most severe first.
- */
+  /** Returns the cluster-wide findings that make it not ready, most severe first. */
   public List<Finding> unmet() {
     return forbidding(it -> it.forbidsFailover() || it == Severity.HOLDS_WRITES_UP);
   }
 
   /**
- * Returns whether a finding needs an operator. A standby that is only excluded from switchovers does not, since that may be intended.
- */
+   * Returns whether a finding needs an operator. A standby that is only excluded from switchovers
+   * does not, since that may be intended.
+   */
   public boolean needsSomebody() {
     return !ready()
         || !forbidding(Severity::forbidsSwitchover).isEmpty()
         || findings.stream().anyMatch(it -> it.severity() == Severity.FORBIDS_BOTH);
   }
 
-  /**
- * Returns the findings of that severity that apply to any candidate.
- */
+  /** Returns the findings of that severity that apply to any candidate. */
   public List<Finding> forbidding(Predicate<Severity> it) {
     return findings.stream()
         .filter(finding -> finding.node() == null || finding.node().equals(primary))
@@ -96,17 +87,15 @@ public record Readiness(
   }
 
   /**
- * Returns the finding that blocks this standby. One that cannot be detached is never promoted.
- */
+   * Returns the finding that blocks this standby. One that cannot be detached is never promoted.
+   */
   public Optional<Finding> barring(Node standby, Predicate<Severity> it) {
     return of(standby)
         .filter(finding -> it.test(finding.severity()) || keepsFromCut(finding.check()))
         .findFirst();
   }
 
-  /**
- * Returns whether a failover could detach the standby and read its WAL position.
- */
+  /** Returns whether a failover could detach the standby and read its WAL position. */
   public boolean canBeCut(Node standby) {
     return of(standby).map(Finding::check).noneMatch(Readiness::keepsFromCut);
   }

@@ -20,15 +20,11 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/**
- * Adjusts a failover decision for the readiness findings.
- */
+/** Adjusts a failover decision for the readiness findings. */
 public final class ReadinessRules {
   private ReadinessRules() {}
 
-  /**
- * Predicts the decision, taking the findings into account.
- */
+  /** Predicts the decision, taking the findings into account. */
   public static Decision promise(Snapshot supposed, Readiness readiness) {
     Decision decision = RuleTable.decide(checked(supposed, readiness));
     List<Veto> vetoes = vetoes(readiness);
@@ -47,8 +43,9 @@ public final class ReadinessRules {
   }
 
   /**
- * Treats a standby that cannot be detached as unavailable, also for the quorum. Other blocked standbys are still read, and WAL that only they hold counts as lost.
- */
+   * Treats a standby that cannot be detached as unavailable, also for the quorum. Other blocked
+   * standbys are still read, and WAL that only they hold counts as lost.
+   */
   private static Facts checked(Snapshot supposed, Readiness readiness) {
     Set<NodeId> barred =
         standbys(supposed, node -> readiness.barring(node, Severity::forbidsFailover).isPresent());
@@ -99,9 +96,7 @@ public final class ReadinessRules {
         .collect(Collectors.toSet());
   }
 
-  /**
- * Refuses any decision that would change the servers of a monitored-only cluster.
- */
+  /** Refuses any decision that would change the servers of a monitored-only cluster. */
   public static Decision permitted(Decision decision, Readiness readiness) {
     if (!decision.outcome().touchesServers() || !readiness.watchedOnly()) {
       return decision;
@@ -111,8 +106,9 @@ public final class ReadinessRules {
   }
 
   /**
- * Adopts the node that an external manager promoted, even if it lacks data: that manager has accepted the loss.
- */
+   * Adopts the node that an external manager promoted, even if it lacks data: that manager has
+   * accepted the loss.
+   */
   public static Optional<Decision> follow(Snapshot snapshot, Decision decision) {
     ClusterObservations seen = snapshot.observations();
     if (!isUndecided(decision.outcome()) || seen.cluster().paused() || !isLost(snapshot)) {
@@ -134,9 +130,7 @@ public final class ReadinessRules {
     };
   }
 
-  /**
- * After the only standby is promoted, no witness remains to confirm the failure.
- */
+  /** After the only standby is promoted, no witness remains to confirm the failure. */
   private static boolean isLost(Snapshot snapshot) {
     return switch (snapshot.diagnosis().kind()) {
       case PRIMARY_DEAD, NO_PRIMARY -> true;
@@ -165,7 +159,8 @@ public final class ReadinessRules {
     return new Decision(
         "promoted-elsewhere",
         Outcome.ADOPT,
-        heir.name() + " was promoted by the cluster's external manager and is adopted as the primary",
+        heir.name()
+            + " was promoted by the cluster's external manager and is adopted as the primary",
         heir.id(),
         decision.candidates(),
         decision.loss(),
@@ -175,14 +170,15 @@ public final class ReadinessRules {
   }
 
   /**
- * Refuses to release a primary that another installation may have quiesced, because a standby may be promoted at any moment.
- */
+   * Refuses to release a primary that another installation may have quiesced, because a standby may
+   * be promoted at any moment.
+   */
   public static Decision quiescedElsewhere(Decision release) {
     return refused(
         release,
         "quiesced-elsewhere",
         "writes on the primary are blocked, possibly by another installation's"
-+ " switchover; if none is running, adopt the primary to allow writes again",
+            + " switchover; if none is running, adopt the primary to allow writes again",
         release.candidates(),
         release.vetoes());
   }
@@ -193,9 +189,7 @@ public final class ReadinessRules {
         : "";
   }
 
-  /**
- * Lists the findings that would apply after this promotion, as a suffix for a reason.
- */
+  /** Lists the findings that would apply after this promotion, as a suffix for a reason. */
   static String afterwards(Node promoted, Readiness readiness) {
     return readiness.findings().stream()
         .filter(found ->
@@ -206,9 +200,7 @@ public final class ReadinessRules {
         .collect(Collectors.joining());
   }
 
-  /**
- * With an external manager, findings that block only automatic failover are vetoes too.
- */
+  /** With an external manager, findings that block only automatic failover are vetoes too. */
   private static List<Veto> vetoes(Readiness readiness) {
     return vetoes(
         readiness,
@@ -217,9 +209,7 @@ public final class ReadinessRules {
                 || (readiness.watchedOnly() && severity.forbidsFailover()));
   }
 
-  /**
- * Converts the cluster-wide findings of that severity to vetoes.
- */
+  /** Converts the cluster-wide findings of that severity to vetoes. */
   static List<Veto> vetoes(Readiness readiness, Predicate<Severity> forbids) {
     return readiness.forbidding(forbids).stream()
         .map(found -> new Veto(found.check(), clause(found.consequence()), found.remedy()))
@@ -236,9 +226,7 @@ public final class ReadinessRules {
         .orElse(candidate);
   }
 
-  /**
- * Removes the final period, so that the sentence can be joined with others.
- */
+  /** Removes the final period, so that the sentence can be joined with others. */
   private static String clause(String sentence) {
     return sentence.substring(0, sentence.length() - 1);
   }

@@ -22,7 +22,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
  * The input of the readiness checks for one cluster.
- * @param lost the decision if the primary failed now with automatic failover on, so that users see other blockers before they enable it
+ *
+ * @param lost the decision if the primary failed now with automatic failover on, so that users see
+ *     other blockers before they enable it
  * @param uncuttable the standbys that a failover could not detach
  * @param found the findings of the earlier checks
  */
@@ -33,9 +35,7 @@ record ClusterFacts(
     Equipment equipment,
     WhoActs acts,
     List<Finding> found) {
-  /**
- * Guards that only delay a failover.
- */
+  /** Guards that only delay a failover. */
   private static final Set<String> PASSES = Set.of("warm-up", "cool-down");
 
   static ClusterFacts of(Snapshot snapshot, Equipment equipment, WhoActs acts) {
@@ -57,17 +57,16 @@ record ClusterFacts(
   }
 
   /**
- * Treats these standbys as unavailable, because their WAL position could not be read. If no candidate remains, the decision is kept and the check {@code nobody-left} reports them.
- */
+   * Treats these standbys as unavailable, because their WAL position could not be read. If no
+   * candidate remains, the decision is kept and the check {@code nobody-left} reports them.
+   */
   private ClusterFacts without(Set<NodeId> standbys) {
     Decision left = ifLost(snapshot.without(standbys));
     return new ClusterFacts(
         snapshot, left.first().isPresent() ? left : lost, standbys, equipment, acts, found);
   }
 
-  /**
- * Adds findings for the next check to see.
- */
+  /** Adds findings for the next check to see. */
   ClusterFacts after(List<Finding> more) {
     List<Finding> all = Stream.concat(found.stream(), more.stream()).toList();
     return new ClusterFacts(snapshot, lost, uncuttable, equipment, acts, all);
@@ -98,9 +97,7 @@ record ClusterFacts(
     return server.node().id().equals(cluster().primary());
   }
 
-  /**
- * Returns how many standbys that server's commits would wait for.
- */
+  /** Returns how many standbys that server's commits would wait for. */
   static int waitsFor(Inspection server) {
     return CommitWaits.waits(server) ? CommitWaits.awaited(server).needed() : 0;
   }
@@ -110,17 +107,15 @@ record ClusterFacts(
   }
 
   /**
- * Returns the roles, databases and subscriptions whose commits do not wait for a standby's flush.
- */
+   * Returns the roles, databases and subscriptions whose commits do not wait for a standby's flush.
+   */
   Stream<String> exempt() {
     return snapshot.observations().primary().flatMap(NodeObservations::lastKnown).stream()
         .flatMap(state -> Stream.ofNullable(state.exempt()))
         .flatMap(List::stream);
   }
 
-  /**
- * Returns why the rules would refuse a failover; empty if they allow or only delay it.
- */
+  /** Returns why the rules would refuse a failover; empty if they allow or only delay it. */
   Optional<String> refusal() {
     boolean passes =
         lost.rule().equals("failover-running")
@@ -131,16 +126,12 @@ record ClusterFacts(
         : Optional.of(lost.reason());
   }
 
-  /**
- * Returns the standbys that the rules would promote.
- */
+  /** Returns the standbys that the rules would promote. */
   Stream<Candidate> candidates() {
     return lost.candidates().stream().filter(Candidate::eligible);
   }
 
-  /**
- * Returns whether the standby cannot be detached, or an earlier check blocks its promotion.
- */
+  /** Returns whether the standby cannot be detached, or an earlier check blocks its promotion. */
   boolean bars(Node standby) {
     return uncuttable.contains(standby.id())
         || found.stream()
@@ -149,8 +140,9 @@ record ClusterFacts(
   }
 
   /**
- * Returns whether it streams from another standby. Sender lists are compared too, because an address can be written in several ways.
- */
+   * Returns whether it streams from another standby. Sender lists are compared too, because an
+   * address can be written in several ways.
+   */
   boolean cascades(Inspection standby) {
     Inspection.Fact receiver = standby.first(Kind.RECEIVER).orElse(null);
     if (receiver == null) {
@@ -166,9 +158,7 @@ record ClusterFacts(
     return byAddress || nameOf(receiver.name()).cascades(standby).orElse(false);
   }
 
-  /**
- * Returns the only direct standby, if all others cascade from it.
- */
+  /** Returns the only direct standby, if all others cascade from it. */
   Optional<Inspection> onlyWitness() {
     List<Inspection> direct =
         standbys()

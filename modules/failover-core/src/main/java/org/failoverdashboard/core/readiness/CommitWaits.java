@@ -16,9 +16,7 @@ import org.failoverdashboard.monitoring.api.observations.SynchronousSetting;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Works out which synchronous standbys commits wait for, now and after a failover.
- */
+/** Works out which synchronous standbys commits wait for, now and after a failover. */
 final class CommitWaits {
   /** From the weakest to the strongest (PostgreSQL manual, 19.5.1). */
   private static final List<String> COMMIT_LEVELS =
@@ -28,8 +26,9 @@ final class CommitWaits {
   private static final String COMMIT = "synchronous_commit";
 
   /**
- * Default WAL receiver names: {@code cluster_name}, which Debian sets to version and directory ({@code 15/main}), or {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
- */
+   * Default WAL receiver names: {@code cluster_name}, which Debian sets to version and directory
+   * ({@code 15/main}), or {@code walreceiver} (walreceiver.c, {@code WalReceiverMain}).
+   */
   private static final Pattern OF_ANYBODY = Pattern.compile("\\d+/.+|walreceiver");
 
   private CommitWaits() {}
@@ -62,16 +61,15 @@ final class CommitWaits {
     return level(server) >= COMMIT_LEVELS.indexOf("remote_write");
   }
 
-  /**
- * Returns the server's synchronous standby setting, ignoring any fence.
- */
+  /** Returns the server's synchronous standby setting, ignoring any fence. */
   static SynchronousSetting awaited(Inspection server) {
     return SynchronousSetting.of(WaitForNobody.liftedFrom(server.setting(NAMES)));
   }
 
   /**
- * Counts neither the former primary nor the promoted standby itself. A refused failover is reported by another check.
- */
+   * Counts neither the former primary nor the promoted standby itself. A refused failover is
+   * reported by another check.
+   */
   static Stream<Hit> commitsWouldWait(ClusterFacts facts) {
     Inspection next =
         facts
@@ -103,9 +101,7 @@ final class CommitWaits {
         : Stream.empty();
   }
 
-  /**
- * Returns whether the standby would stream from the new primary soon after a failover.
- */
+  /** Returns whether the standby would stream from the new primary soon after a failover. */
   private static boolean isTurned(ClusterFacts facts, Inspection standby) {
     return !standby.node().maintenance()
         && !facts.uncuttable().contains(standby.node().id())
@@ -118,13 +114,12 @@ final class CommitWaits {
   private static String notEvenThen(ClusterFacts facts, SynchronousSetting setting, long left) {
     long then = left + (countsOnceBack(setting, standbys(facts)) ? 1 : 0);
     return then < setting.needed()
-        ? "; even after the former primary rejoins only %d would count, so writes would stay blocked".formatted(then)
+        ? "; even after the former primary rejoins only %d would count, so writes would stay blocked"
+            .formatted(then)
         : "";
   }
 
-  /**
- * Returns the current or last known application names of all standbys.
- */
+  /** Returns the current or last known application names of all standbys. */
   private static List<String> standbys(ClusterFacts facts) {
     return facts.snapshot().observations().others().stream()
         .map(seen -> nameOf(facts, seen.node()))
@@ -132,8 +127,9 @@ final class CommitWaits {
   }
 
   /**
- * Returns a clause on why commits would be less protected on that standby than on the primary; empty if they would not.
- */
+   * Returns a clause on why commits would be less protected on that standby than on the primary;
+   * empty if they would not.
+   */
   static Optional<String> lessProtected(
       ClusterFacts facts, Inspection primary, Inspection standby) {
     int waits = ClusterFacts.waitsFor(primary);
@@ -161,8 +157,9 @@ final class CommitWaits {
   }
 
   /**
- * Finds an asynchronous primary that could satisfy the synchronous setting of one of its standbys.
- */
+   * Finds an asynchronous primary that could satisfy the synchronous setting of one of its
+   * standbys.
+   */
   static Stream<Hit> waitsNoMore(ClusterFacts facts, Inspection primary) {
     return primary.setting(NAMES).isBlank() && waits(primary)
         ? facts
@@ -182,8 +179,9 @@ final class CommitWaits {
   }
 
   /**
- * Counts the nodes, including the former primary, that could confirm commits of the promoted standby.
- */
+   * Counts the nodes, including the former primary, that could confirm commits of the promoted
+   * standby.
+   */
   private static long confirmingAfter(ClusterFacts facts, Inspection primary, Inspection promoted) {
     List<String> others = new ArrayList<>(streaming(primary));
     promoted.all(Kind.RECEIVER).map(Fact::name).forEach(others::remove);
@@ -205,9 +203,10 @@ final class CommitWaits {
   }
 
   /**
- * Returns whether the setting may cover the former primary, by an unused or a default name.
- * @param standbys the application names of the other nodes
- */
+   * Returns whether the setting may cover the former primary, by an unused or a default name.
+   *
+   * @param standbys the application names of the other nodes
+   */
   private static boolean countsOnceBack(SynchronousSetting setting, List<String> standbys) {
     return setting.anyReceiver()
         || setting.names().stream()
@@ -238,8 +237,9 @@ final class CommitWaits {
   }
 
   /**
- * Builds a quorum setting that is valid on every node. Each standby is listed once, because a second name would count as an unknown standby.
- */
+   * Builds a quorum setting that is valid on every node. Each standby is listed once, because a
+   * second name would count as an unknown standby.
+   */
   static String everybody(ClusterFacts facts, int some) {
     return facts.cluster().nodes().stream()
         .map(node -> nameOf(facts, node))
@@ -248,9 +248,7 @@ final class CommitWaits {
         .collect(Collectors.joining(", ", "ANY " + some + " (", ")"));
   }
 
-  /**
- * Returns a standby's last known application name. The primary rejoins under its node name.
- */
+  /** Returns a standby's last known application name. The primary rejoins under its node name. */
   private static String nameOf(ClusterFacts facts, Node node) {
     return facts
         .standbys()

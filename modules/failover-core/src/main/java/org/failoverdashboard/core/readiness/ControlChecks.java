@@ -14,7 +14,8 @@ import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
 /**
- * Checks that a standby exists and that Failover Dashboard can connect to and reconfigure each server.
+ * Checks that a standby exists and that Failover Dashboard can connect to and reconfigure each
+ * server.
  */
 final class ControlChecks {
   private static final String UPSTREAM = "primary_conninfo";
@@ -38,10 +39,10 @@ final class ControlChecks {
               "a server rejects the password on a new connection",
               refused("28P01"),
               "{node} rejects the password of Failover Dashboard, so it cannot be"
-+ " promoted or fenced.",
+                  + " promoted or fenced.",
               "Update the node's password in the inventory. A standby with delayed or"
-+ " paused replay expects the old password until it replays the change."
-+ " Server message: {value}.",
+                  + " paused replay expects the old password until it replays the change."
+                  + " Server message: {value}.",
               null),
           new ReadinessCheck(
               "not-admitted",
@@ -49,7 +50,7 @@ final class ControlChecks {
               "a server does not authorize a new connection",
               refused("28000"),
               "{node} does not authorize connections from Failover Dashboard, so it"
-+ " cannot be promoted or fenced.",
+                  + " cannot be promoted or fenced.",
               "Add an entry to its pg_hba.conf and reload. Server message: {value}.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
@@ -62,7 +63,7 @@ final class ControlChecks {
                       .map(ControlChecks::refusal),
               "{node} is unavailable, so it cannot be promoted or reconfigured.",
               "Check that the server is running and reachable from Failover Dashboard."
-+ " Error: {value}.",
+                  + " Error: {value}.",
               null),
           new ReadinessCheck(
               "alter-system-off",
@@ -74,21 +75,21 @@ final class ControlChecks {
                       .filter(server -> server.setting("allow_alter_system").equals("off"))
                       .map(server -> Hit.on(server, "", "")),
               "{node} has ALTER SYSTEM disabled, so it cannot be detached, repointed or"
-+ " fenced.",
+                  + " fenced.",
               "Set allow_alter_system = on in its postgresql.conf, or in the tool that"
-+ " manages that file, and reload.",
+                  + " manages that file, and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
               "alter-system-fails",
               FORBIDS_BOTH,
               "ALTER SYSTEM fails on a server; tested hourly by rewriting an unchanged"
-+ " setting, and every five minutes after a failure",
+                  + " setting, and every five minutes after a failure",
               ofAll(Kind.UNWRITTEN_SETTING),
               "{node} cannot run ALTER SYSTEM ({name}), so it cannot be detached,"
-+ " repointed or fenced.",
+                  + " repointed or fenced.",
               "Free disk space if the disk is full. Make the data directory and"
-+ " postgresql.auto.conf writable for the PostgreSQL user. Do not mount"
-+ " that file separately or read-only.",
+                  + " postgresql.auto.conf writable for the PostgreSQL user. Do not mount"
+                  + " that file separately or read-only.",
               null),
           new ReadinessCheck(
               "settings-unreadable",
@@ -96,7 +97,7 @@ final class ControlChecks {
               "an error in a server's configuration files makes every reload fail",
               ofAll(Kind.BROKEN_FILE),
               "{node} cannot reload its configuration because of an error in {name}"
-+ " ({value}), so it cannot be detached, repointed or fenced.",
+                  + " ({value}), so it cannot be detached, repointed or fenced.",
               "Correct that line and reload. The error would also prevent a restart.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
@@ -105,9 +106,9 @@ final class ControlChecks {
               "a standby's primary_conninfo is set on the command line",
               facts -> facts.standbys().flatMap(standby -> fixed(standby, UPSTREAM::equals)),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
-+ " it cannot be detached or repointed.",
+                  + " it cannot be detached or repointed.",
               "Remove it from the command line or container arguments, set it with"
-+ " ALTER SYSTEM, and restart {node}.",
+                  + " ALTER SYSTEM, and restart {node}.",
               null),
           new ReadinessCheck(
               "upstream-unreadable",
@@ -133,7 +134,7 @@ final class ControlChecks {
                       .flatMap(standby -> hitsOn(standby, Kind.COMMAND_LINE))
                       .filter(hit -> !hit.value().isEmpty()),
               "{node} has {name} = on in its command line, which overrides ALTER"
-+ " SYSTEM, so it would stay read-only after promotion.",
+                  + " SYSTEM, so it would stay read-only after promotion.",
               "Remove it from the command line or container arguments, and restart {node}.",
               null),
           new ReadinessCheck(
@@ -144,9 +145,9 @@ final class ControlChecks {
                   facts.primary().stream()
                       .flatMap(server -> fixed(server, name -> !name.equals(UPSTREAM))),
               "{node} has {name} on its command line, which overrides ALTER SYSTEM, so"
-+ " it cannot be fenced in a switchover or after a failover.",
+                  + " it cannot be fenced in a switchover or after a failover.",
               "Remove it from the command line or container arguments and set it with"
-+ " ALTER SYSTEM. Then pause the cluster and restart {node}.",
+                  + " ALTER SYSTEM. Then pause the cluster and restart {node}.",
               null),
           new ReadinessCheck(
               "right-to-promote",
@@ -159,9 +160,9 @@ final class ControlChecks {
                   "read-settings-files",
                   "set-primary-conninfo"),
               "The Failover Dashboard role lacks privileges that every failover needs:"
-+ " {name}.",
+                  + " {name}.",
               "Grant them as a superuser on the primary, in the database that Failover"
-+ " Dashboard connects to. The grants replicate to the standbys.",
+                  + " Dashboard connects to. The grants replicate to the standbys.",
               "{value}"),
           new ReadinessCheck(
               "right-to-fence",
@@ -172,9 +173,9 @@ final class ControlChecks {
                   "set-synchronous-standby-names",
                   "set-default-transaction-read-only"),
               "The Failover Dashboard role lacks privileges needed to fence a primary"
-+ " in a switchover or after a failover: {name}.",
+                  + " in a switchover or after a failover: {name}.",
               "Grant them as a superuser on the primary, in the database that Failover"
-+ " Dashboard connects to. The grants replicate to the standbys.",
+                  + " Dashboard connects to. The grants replicate to the standbys.",
               "{value}"),
           new ReadinessCheck(
               "right-to-see",
@@ -182,9 +183,9 @@ final class ControlChecks {
               "the Failover Dashboard role lacks an optional monitoring privilege",
               missing("watch", "read-histories", "read-access-rules", "set-wal-receiver-timeout"),
               "Monitoring is limited because the Failover Dashboard role lacks optional"
-+ " privileges: {name}.",
+                  + " privileges: {name}.",
               "For full monitoring, grant them as a superuser on the primary, in the"
-+ " database that Failover Dashboard connects to.",
+                  + " database that Failover Dashboard connects to.",
               "{value}"));
 
   private ControlChecks() {}
@@ -200,9 +201,7 @@ final class ControlChecks {
     return Hit.on(server, "", server.refusal() == null ? "" : server.refusal().message());
   }
 
-  /**
- * Privileges replicate to the standbys, so a missing one is reported once for the cluster.
- */
+  /** Privileges replicate to the standbys, so a missing one is reported once for the cluster. */
   private static Function<ClusterFacts, Stream<Hit>> missing(String... rights) {
     return facts ->
         facts

@@ -12,24 +12,21 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.HostPort;
 
-/**
- * Finds what standbys and subscribers would lack after a failover: slots, WAL or access.
- */
+/** Finds what standbys and subscribers would lack after a failover: slots, WAL or access. */
 final class FollowerFindings {
   private static final Set<String> LOOPBACK = Set.of("localhost", "::1");
 
   private FollowerFindings() {}
 
-  /**
- * Returns whether the privilege to clear this standby's slot name is missing.
- */
+  /** Returns whether the privilege to clear this standby's slot name is missing. */
   static boolean isBound(Inspection reader) {
     return reader.missing("set-primary-slot-name").findAny().isPresent();
   }
 
   /**
- * Finds slots that a candidate lacks and that cannot be created automatically, each with the statement that fixes it.
- */
+   * Finds slots that a candidate lacks and that cannot be created automatically, each with the
+   * statement that fixes it.
+   */
   static Stream<Hit> missingSlots(ClusterFacts facts, Predicate<Inspection> readers) {
     return facts
         .standbys()
@@ -69,8 +66,9 @@ final class FollowerFindings {
   }
 
   /**
- * Returns whether the standby follows timeline switches, which requires the target {@code latest} (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
- */
+   * Returns whether the standby follows timeline switches, which requires the target {@code latest}
+   * (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+   */
   static boolean followsPromotions(Inspection standby) {
     return Set.of("", "latest").contains(standby.setting("recovery_target_timeline"));
   }
@@ -83,9 +81,7 @@ final class FollowerFindings {
     return standby.number("recovery_min_apply_delay") > 0;
   }
 
-  /**
- * Reports a cluster-wide finding if every candidate is affected.
- */
+  /** Reports a cluster-wide finding if every candidate is affected. */
   static Stream<Hit> endedByCommand(ClusterFacts facts) {
     boolean all =
         facts
@@ -104,9 +100,7 @@ final class FollowerFindings {
                         command.name())));
   }
 
-  /**
- * Slots of standbys are maintained on every node; those of external consumers are not.
- */
+  /** Slots of standbys are maintained on every node; those of external consumers are not. */
   static Stream<Hit> otherSlotsLacking(ClusterFacts facts) {
     List<String> ofStandbys =
         facts.servers().stream().map(it -> it.setting("primary_slot_name")).toList();
@@ -149,8 +143,9 @@ final class FollowerFindings {
   }
 
   /**
- * Finds slots that would block logical subscribers after promotion: the standby's own and missing ones (slot.c, {@code StandbySlotsHaveCaughtup}). Each hit carries the corrected setting.
- */
+   * Finds slots that would block logical subscribers after promotion: the standby's own and missing
+   * ones (slot.c, {@code StandbySlotsHaveCaughtup}). Each hit carries the corrected setting.
+   */
   static Stream<Hit> awaitedInVain(Inspection standby) {
     List<String> awaited =
         Stream.of(standby.setting("synchronized_standby_slots").split("[\", ]+"))
@@ -166,9 +161,7 @@ final class FollowerFindings {
         .map(slot -> Hit.on(standby, slot, String.join(", ", kept)));
   }
 
-  /**
- * A slot that retains no WAL counts only if it can be recreated.
- */
+  /** A slot that retains no WAL counts only if it can be recreated. */
   private static boolean has(Inspection server, String slot) {
     return server
         .all(Kind.SLOT)
@@ -181,17 +174,16 @@ final class FollowerFindings {
     return facts.primary().flatMap(it -> it.number(Kind.OLDEST_WAL)).orElse(0L) > held;
   }
 
-  /**
- * Lists the WAL features that the primary has and the standby lacks.
- */
+  /** Lists the WAL features that the primary has and the standby lacks. */
   static Stream<String> lessKept(Inspection primary, Inspection standby) {
     return Stream.concat(
         archives(primary) && !archives(standby)
             ? Stream.of("WAL archiving would stop, which breaks point-in-time recovery")
             : Stream.empty(),
         decodes(primary) && !decodes(standby)
-            ? Stream.of("logical decoding would be unavailable, which stops subscribers and change"
-+ " data capture")
+            ? Stream.of(
+                "logical decoding would be unavailable, which stops subscribers and change"
+                    + " data capture")
             : Stream.empty());
   }
 
@@ -205,9 +197,7 @@ final class FollowerFindings {
     return server.setting("wal_level").equals("logical");
   }
 
-  /**
- * Finds standbys whose password file has no entry for another candidate.
- */
+  /** Finds standbys whose password file has no entry for another candidate. */
   static Stream<Hit> withoutPassword(ClusterFacts facts) {
     return facts
         .standbys()
@@ -233,9 +223,7 @@ final class FollowerFindings {
                     && List.of("*", Integer.toString(address.port())).contains(line.value()));
   }
 
-  /**
- * Finds standbys that no other standby could stream from, each with the fix.
- */
+  /** Finds standbys that no other standby could stream from, each with the fix. */
   static Stream<Hit> notFollowed(ClusterFacts facts) {
     boolean checked = facts.standbys().anyMatch(it -> it.first(Kind.CHECKS_HOST).isPresent());
     boolean apart =
@@ -255,7 +243,7 @@ final class FollowerFindings {
                             "its certificate is not valid for %s, and the standbys verify the host name"
                                 .formatted(host.name()),
                             "Add that name to the certificate, or set the node's"
-+ " replication address to a name in the certificate.")),
+                                + " replication address to a name in the certificate.")),
                 standby
                     .all(Kind.STREAMS_TO_NOBODY)
                     .filter(it -> apart)
@@ -263,8 +251,8 @@ final class FollowerFindings {
                         Hit.on(
                             standby,
                             "its pg_hba.conf allows no replication connections from"
-+ " other hosts",
+                                + " other hosts",
                             "Copy the primary's replication entries to its pg_hba.conf"
-+ " and reload."))));
+                                + " and reload."))));
   }
 }

@@ -7,7 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A marker on a cluster's servers that names the installation managing them, so that other installations do not interfere.
+ * A marker on a cluster's servers that names the installation managing them, so that other
+ * installations do not interfere.
+ *
  * @param installation the id in its control database
  * @param cluster the cluster's id there; terms are comparable only within one id
  * @param taken the number of takeovers; the highest wins
@@ -15,17 +17,13 @@ import java.util.regex.Pattern;
  * @param observer the instance that wrote the marker, for display
  */
 public record Hold(UUID installation, UUID cluster, int taken, long term, String observer) {
-  /**
- * Sorts the effective marker last.
- */
+  /** Sorts the effective marker last. */
   static final Comparator<Hold> LATEST =
       Comparator.comparingInt(Hold::taken)
           .thenComparing(Hold::installation)
           .thenComparingLong(Hold::term);
 
-  /**
- * The prefix of every marker.
- */
+  /** The prefix of every marker. */
   public static final String MARK = "held by failover-dashboard ";
 
   private static final Pattern FORM =
@@ -33,25 +31,19 @@ public record Hold(UUID installation, UUID cluster, int taken, long term, String
           Pattern.quote(MARK)
               + "([0-9a-f-]{36}), cluster ([0-9a-f-]{36}), taken (\\d{1,9}), term (\\d{1,18}), by (.*)");
 
-  /**
- * Returns whether both markers have the same installation and cluster.
- */
+  /** Returns whether both markers have the same installation and cluster. */
   boolean isOfTheSame(Hold other) {
     return installation.equals(other.installation) && cluster.equals(other.cluster);
   }
 
-  /**
- * Returns the text stored on the server.
- */
+  /** Returns the text stored on the server. */
   public String text() {
     return MARK
         + "%s, cluster %s, taken %d, term %d, by %s"
             .formatted(installation, cluster, taken, term, observer);
   }
 
-  /**
- * Parses a marker; empty for other text or an unknown format.
- */
+  /** Parses a marker; empty for other text or an unknown format. */
   public static Optional<Hold> parse(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches()

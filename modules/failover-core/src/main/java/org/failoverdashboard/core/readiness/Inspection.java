@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of inspecting a server over a new connection.
+ *
  * @param refusal why the connection or query failed; null on success
  * @param rights the privileges of the Failover Dashboard role
  * @param facts all other results, see {@link Fact}
@@ -56,22 +57,14 @@ public record Inspection(
           "wal_level",
           "wal_log_hints");
 
-  /**
- * One result row; its {@link Kind} defines the columns.
- */
+  /** One result row; its {@link Kind} defines the columns. */
   public record Fact(Kind kind, String name, String value, String more) {}
 
-  /**
- * The kinds of inspection results. Each has a query in the failover module.
- */
+  /** The kinds of inspection results. Each has a query in the failover module. */
   public enum Kind {
-    /**
- * {@code primary} or {@code standby}, the version number, and the connected role.
- */
+    /** {@code primary} or {@code standby}, the version number, and the connected role. */
     SERVER,
-    /**
- * The quoted name of the connected database, and the server's start time.
- */
+    /** The quoted name of the connected database, and the server's start time. */
     DATABASE,
     /** A setting's name, its value in this session, and where it comes from. */
     SETTING,
@@ -80,24 +73,26 @@ public record Inspection(
     /** What a server said when a setting was to be written by {@code ALTER SYSTEM}. */
     UNWRITTEN_SETTING,
     /**
- * A managed setting that is fixed on the command line, and whether it makes the server read-only.
- */
+     * A managed setting that is fixed on the command line, and whether it makes the server
+     * read-only.
+     */
     COMMAND_LINE,
     /**
- * The startup process's wait event; {@code paused} if replay is paused; and what blocks it: the {@code archive}, {@code sessions}, or a {@code superuser} session that cannot be terminated.
- */
+     * The startup process's wait event; {@code paused} if replay is paused; and what blocks it: the
+     * {@code archive}, {@code sessions}, or a {@code superuser} session that cannot be terminated.
+     */
     REPLAY,
     /** The receiver's {@code application_name}, and the host and the port it streams from. */
     RECEIVER,
     /**
- * A replication client's {@code application_name}, state and address (empty for a Unix socket).
- */
+     * A replication client's {@code application_name}, state and address (empty for a Unix socket).
+     */
     SENDER,
     /** User, application and process of a session that only superusers can end. */
     SUPERUSER_SESSION,
     /**
- * A physical slot's name, a marker if it retains no WAL, and {@code used} while it is active.
- */
+     * A physical slot's name, a marker if it retains no WAL, and {@code used} while it is active.
+     */
     SLOT,
     /** A slot that keeps no WAL any more, its type, and why. */
     LOST_SLOT,
@@ -109,21 +104,18 @@ public record Inspection(
     LOGICAL_SLOT,
     /** An enabled subscription, its database, and the statement that disables it there. */
     SUBSCRIPTION,
-    /**
- * A role or database whose settings bypass a fence, and the statement that fixes it.
- */
+    /** A role or database whose settings bypass a fence, and the statement that fixes it. */
     UNHELD_ROLE,
     /**
- * A role or database that is fenced only by the read-only default, and the statement that fixes it.
- */
+     * A role or database that is fenced only by the read-only default, and the statement that fixes
+     * it.
+     */
     LOOSE_ROLE,
     /** From which byte of the WAL on a primary keeps it. */
     OLDEST_WAL,
     /** Up to which byte of the WAL a standby has it. */
     POSITION,
-    /**
- * A monitoring or replication role, and its password's expiry date.
- */
+    /** A monitoring or replication role, and its password's expiry date. */
     PASSWORD_END,
     /** The day on which the server's certificate ends. */
     CERTIFICATE,
@@ -132,22 +124,19 @@ public record Inspection(
     /** Its {@code primary_conninfo} lets it stream only from a host that a certificate names. */
     CHECKS_HOST,
     /**
- * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
- */
+     * The host and port, or {@code *}, of a password file entry; absent if the file cannot be read.
+     */
     PASSWORD_LINE,
-    /**
- * Its pg_hba.conf allows no replication from other hosts.
- */
+    /** Its pg_hba.conf allows no replication from other hosts. */
     STREAMS_TO_NOBODY,
     /**
- * A pg_hba.conf replication entry, in file order: address, netmask and method (empty for reject).
- */
+     * A pg_hba.conf replication entry, in file order: address, netmask and method (empty for
+     * reject).
+     */
     REPLICATION_RULE,
     /** A host from which clients are signed in to a primary. */
     CLIENT,
-    /**
- * A pg_hba.conf entry for clients, in the form of {@link #REPLICATION_RULE}.
- */
+    /** A pg_hba.conf entry for clients, in the form of {@link #REPLICATION_RULE}. */
     CLIENT_RULE,
     /**
      * {@code restore_command} or {@code recovery_end_command} of a standby whose failure may shut
@@ -164,13 +153,9 @@ public record Inspection(
     ARCHIVE_FAILURE,
     /** Why {@code primary_conninfo} cannot be turned towards another server. */
     UNREADABLE_UPSTREAM,
-    /**
- * Another failover manager, the evidence for it, and its command-line tool.
- */
+    /** Another failover manager, the evidence for it, and its command-line tool. */
     MANAGER,
-    /**
- * The text of a {@link Hold}.
- */
+    /** The text of a {@link Hold}. */
     HOLD
   }
 
@@ -189,9 +174,7 @@ public record Inspection(
     return refusal == null;
   }
 
-  /**
- * Returns whether the connection timed out or broke (SQLSTATE class 08).
- */
+  /** Returns whether the connection timed out or broke (SQLSTATE class 08). */
   public boolean unanswered() {
     return refusal != null && refusal.sqlState().startsWith("08");
   }
@@ -200,9 +183,7 @@ public record Inspection(
     return refusal != null && List.of(sqlStates).contains(refusal.sqlState());
   }
 
-  /**
- * Returns the facts of that kind.
- */
+  /** Returns the facts of that kind. */
   public Stream<Fact> all(Kind kind) {
     return facts.stream().filter(fact -> fact.kind() == kind);
   }
@@ -242,9 +223,7 @@ public record Inspection(
     return first(kind).map(Fact::name).filter(text -> !text.isEmpty()).map(Long::valueOf);
   }
 
-  /**
- * Returns those of the given privileges that the role lacks.
- */
+  /** Returns those of the given privileges that the role lacks. */
   Stream<NodeRight> missing(String... wanted) {
     return rights.stream()
         .filter(right -> !right.given() && List.of(wanted).contains(right.right()));

@@ -14,9 +14,7 @@ import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/**
- * Checks whether this installation, another one, or another tool manages the cluster.
- */
+/** Checks whether this installation, another one, or another tool manages the cluster. */
 final class ManagementChecks {
   static final String WATCHED = "watched-only";
   static final String MANAGED = "managed-elsewhere";
@@ -32,10 +30,10 @@ final class ManagementChecks {
               "the role may not promote or repoint any server",
               facts -> facts.acts().nobody() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
               "This cluster is monitored only: Failover Dashboard has no privileges to"
-+ " change it.",
+                  + " change it.",
               "No action is needed if another system handles failover, as on a managed"
-+ " service. Otherwise grant failover_act from docs/roles.sql to the"
-+ " Failover Dashboard role.",
+                  + " service. Otherwise grant failover_act from docs/roles.sql to the"
+                  + " Failover Dashboard role.",
               null),
           new ReadinessCheck(
               MANAGED,
@@ -49,9 +47,9 @@ final class ManagementChecks {
                       .map(found ->
                           Hit.everywhere(found.name() + " (" + found.value() + ")", found.more())),
               "This cluster is monitored only, because it is managed by {name} and two"
-+ " failover managers can cause data loss.",
+                  + " failover managers can cause data loss.",
               "Keep using {value}, or stop that manager on every node. Failover"
-+ " Dashboard takes over about 30 seconds after it stops.",
+                  + " Dashboard takes over about 30 seconds after it stops.",
               null),
           new ReadinessCheck(
               PATRONI,
@@ -59,9 +57,9 @@ final class ManagementChecks {
               "the cluster has a Patroni REST API address",
               facts -> patroni(facts).map(it -> Hit.everywhere("", "")),
               "Patroni handles failover for this cluster, and operations requested here"
-+ " are forwarded to it.",
+                  + " are forwarded to it.",
               "No action is needed. If you have removed Patroni, clear the cluster's"
-+ " patroni field so that Failover Dashboard takes over.",
+                  + " patroni field so that Failover Dashboard takes over.",
               null),
           new ReadinessCheck(
               "patroni-undeclared",
@@ -74,9 +72,9 @@ final class ManagementChecks {
                       .filter(found -> found.name().equals("Patroni"))
                       .map(found -> Hit.everywhere(facts.cluster().name(), "")),
               "A switchover cannot be requested here because the Patroni REST API"
-+ " address is not configured.",
+                  + " address is not configured.",
               "Set this for {name} in the inventory: patroni: https://{host}:8008. Keep"
-+ " {host} as a literal placeholder. See docs/patroni.md.",
+                  + " {host} as a literal placeholder. See docs/patroni.md.",
               null),
           new ReadinessCheck(
               "patroni-silent",
@@ -87,9 +85,9 @@ final class ManagementChecks {
                       .flatMap(it -> Stream.ofNullable(it.silence()))
                       .map(why -> Hit.everywhere("", why)),
               "Patroni is not responding, so operations cannot be requested here and"
-+ " automatic failover may not work.",
+                  + " automatic failover may not work.",
               "Check that Patroni is running and that the cluster's patroni field is"
-+ " correct. Error: {value}.",
+                  + " correct. Error: {value}.",
               null),
           new ReadinessCheck(
               "patroni-paused",
@@ -110,7 +108,7 @@ final class ManagementChecks {
                           it -> facts.cluster().paused() && !it.paused() && it.silence() == null)
                       .map(it -> Hit.everywhere("", "")),
               "This cluster is paused here but not in Patroni, so Patroni can still"
-+ " fail it over.",
+                  + " fail it over.",
               "Pause the cluster here again, which also pauses Patroni, or resume it.",
               null),
           new ReadinessCheck(
@@ -120,7 +118,7 @@ final class ManagementChecks {
               facts -> members(facts, it -> !it.well()),
               "{node} is unavailable: its Patroni state is {value}.",
               "Check the Patroni log on that host. Use patronictl reinit to rebuild a"
-+ " standby.",
+                  + " standby.",
               null),
           new ReadinessCheck(
               "patroni-restart",
@@ -141,10 +139,10 @@ final class ManagementChecks {
                               hold.installation() + ", instance " + hold.observer(),
                               facts.cluster().name())),
               "This cluster is monitored only, because another installation of Failover"
-+ " Dashboard manages it: {name}.",
+                  + " Dashboard manages it: {name}.",
               "No action is needed if this is a test installation. To manage the"
-+ " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
-+ " other installation then only monitors it.",
+                  + " cluster from here, use POST /api/v1/clusters/{value}/take-over. The"
+                  + " other installation then only monitors it.",
               null),
           new ReadinessCheck(
               TAKEN,
@@ -153,7 +151,7 @@ final class ManagementChecks {
               facts ->
                   facts.acts().title().fresh() ? Stream.of(Hit.everywhere("", "")) : Stream.empty(),
               "This cluster was just taken over and is monitored only until the"
-+ " previous installation has had time to notice.",
+                  + " previous installation has had time to notice.",
               "Wait 90 seconds after the takeover.",
               null));
 

@@ -12,9 +12,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/**
- * Checks for conditions that prevent the promotion of a standby.
- */
+/** Checks for conditions that prevent the promotion of a standby. */
 final class PromotionChecks {
   private static final String LOSS = "loss-not-allowed";
 
@@ -39,8 +37,8 @@ final class PromotionChecks {
                       : Stream.empty(),
               "Automatic failover would be refused: {name}.",
               "Restore any unavailable standbys. Then enable synchronous replication on"
-+ " the cluster's inventory page, or set the acceptable loss with"
-+ " max_loss_bytes, for example 16 MiB.",
+                  + " the cluster's inventory page, or set the acceptable loss with"
+                  + " max_loss_bytes, for example 16 MiB.",
               null),
           new ReadinessCheck(
               "limits-below-primary",
@@ -48,9 +46,9 @@ final class PromotionChecks {
               "a standby has a lower limit than its primary",
               facts -> facts.standbys().flatMap(standby -> lowerLimits(facts, standby)),
               "{node} has a lower {name} than the primary, so it stops replaying or"
-+ " fails to start, and cannot be promoted.",
+                  + " fails to start, and cannot be promoted.",
               "Raise the setting and restart {node}. Do not resume replay first: that"
-+ " shuts the server down.",
+                  + " shuts the server down.",
               "ALTER SYSTEM SET {name} = {value}"),
           new ReadinessCheck(
               "recovery-target",
@@ -58,9 +56,9 @@ final class PromotionChecks {
               "a standby has a recovery target, for example after point-in-time recovery",
               facts -> facts.standbys().flatMap(PromotionChecks::targets),
               "{node} has {name} = {value}: replay stops at that target, and an earlier"
-+ " promotion shuts the server down.",
+                  + " promotion shuts the server down.",
               "Clear the setting and restart {node}. Do not resume replay first: that"
-+ " promotes it and creates a second primary.",
+                  + " promotes it and creates a second primary.",
               "ALTER SYSTEM SET {name} = ''"),
           new ReadinessCheck(
               "replay-paused",
@@ -75,30 +73,30 @@ final class PromotionChecks {
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} has WAL replay paused and will not be promoted.",
               "Resume replay. If the log reports insufficient parameter settings, raise"
-+ " them and restart instead, because resuming would shut the server down.",
+                  + " them and restart instead, because resuming would shut the server down.",
               "SELECT pg_wal_replay_resume()"),
           new ReadinessCheck(
               "slots-missing-synchronous",
               FORBIDS_BOTH,
               "replication is synchronous, and a standby lacks another standby's slot"
-+ " that can be neither created nor bypassed",
+                  + " that can be neither created nor bypassed",
               facts ->
                   FollowerFindings.missingSlots(
                       facts, reader -> facts.synchronous() && FollowerFindings.isBound(reader)),
               "{node} lacks the replication slot {name}: after its promotion, the"
-+ " standby using that slot could not stream and commits would block.",
+                  + " standby using that slot could not stream and commits would block.",
               "Allow the Failover Dashboard role to create slots, and raise"
-+ " max_replication_slots if needed (requires a restart). Slots are then"
-+ " maintained on every node.",
+                  + " max_replication_slots if needed (requires a restart). Slots are then"
+                  + " maintained on every node.",
               "{value}"),
           new ReadinessCheck(
               "not-followed-synchronous",
               FORBIDS_BOTH,
               "replication is synchronous, and no standby could stream from a promoted"
-+ " standby",
+                  + " standby",
               facts -> facts.synchronous() ? FollowerFindings.notFollowed(facts) : Stream.empty(),
               "{node} would have no standbys after its promotion, so commits would"
-+ " block: {name}.",
+                  + " block: {name}.",
               "{value}",
               null),
           new ReadinessCheck(
@@ -107,9 +105,9 @@ final class PromotionChecks {
               "a standby's restore_command calls a missing executable",
               missingProgram("restore_command"),
               "{node} would shut down when the primary fails: its restore_command calls"
-+ " {value}, which does not exist.",
+                  + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload (restart before"
-+ " PostgreSQL 14).",
+                  + " PostgreSQL 14).",
               "ALTER SYSTEM RESET restore_command" + RELOAD),
           new ReadinessCheck(
               "end-command-missing",
@@ -117,7 +115,7 @@ final class PromotionChecks {
               "a standby's recovery_end_command calls a missing executable",
               missingProgram("recovery_end_command"),
               "{node} would shut down on promotion: its recovery_end_command calls"
-+ " {value}, which does not exist.",
+                  + " {value}, which does not exist.",
               "Install the executable, or remove the command and reload.",
               "ALTER SYSTEM RESET recovery_end_command" + RELOAD),
           new ReadinessCheck(
@@ -131,7 +129,7 @@ final class PromotionChecks {
                       ? Stream.of(Hit.everywhere("", ""))
                       : Stream.empty(),
               "No standby is streaming, so a primary failure could not be confirmed and"
-+ " no automatic failover would start.",
+                  + " no automatic failover would start.",
               "Restore streaming on at least one standby. Check its log for the cause.",
               null),
           new ReadinessCheck(

@@ -18,9 +18,7 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Response;
 import org.failoverdashboard.regions.api.postgres.QuorumList;
 
-/**
- * Advisory checks for gaps in availability and commit durability. They block nothing.
- */
+/** Advisory checks for gaps in availability and commit durability. They block nothing. */
 final class ProtectionChecks {
   /** Where a setting comes from that is this user's or this database's, not the server's. */
   private static final Set<String> OF_ROLE = Set.of("user", "database", "database user");
@@ -37,17 +35,17 @@ final class ProtectionChecks {
                       .filter(region -> region.equals(facts.equipment().controlRegion()))
                       .map(region -> Hit.everywhere(region, "")),
               "If region {name} fails, no automatic failover can start, because the"
-+ " control database is there too.",
+                  + " control database is there too.",
               "Move the control database to a region without a primary, or give it two"
-+ " synchronous standbys elsewhere; see docs/foundations.md. Until then,"
-+ " promote a standby manually if the region fails. Clients are routed to"
-+ " it.",
+                  + " synchronous standbys elsewhere; see docs/foundations.md. Until then,"
+                  + " promote a standby manually if the region fails. Clients are routed to"
+                  + " it.",
               null),
           new ReadinessCheck(
               "away-from-home",
               WORTH_KNOWING,
               "failback is enabled, and a standby is in a more preferred region than"
-+ " the primary",
+                  + " the primary",
               facts ->
                   facts.cluster().policy().home().equals("never")
                       ? Stream.empty()
@@ -57,7 +55,7 @@ final class ProtectionChecks {
                           .map(standby -> Hit.on(standby, standby.node().region(), "")),
               "The primary is outside the preferred region {name}, where {node} runs.",
               "Switch over to {node} when convenient. If the policy has a failback"
-+ " window, this happens automatically.",
+                  + " window, this happens automatically.",
               null),
           new ReadinessCheck(
               "witness-by-cascade",
@@ -65,9 +63,9 @@ final class ProtectionChecks {
               "one standby streams from the primary, and all others cascade from it",
               facts -> facts.onlyWitness().stream().map(witness -> Hit.on(witness, "", "")),
               "{node} is the only standby that can confirm a primary failure: if both"
-+ " fail together, a manual failover is required.",
+                  + " fail together, a manual failover is required.",
               "Point a cascading standby directly at the primary, preferably one in"
-+ " another region.",
+                  + " another region.",
               null),
           new ReadinessCheck(
               "less-protected-after",
@@ -87,26 +85,26 @@ final class ProtectionChecks {
                                       .stream())),
               "If {node} is promoted, commits will be less protected: {name}.",
               "Use the same setting on all nodes and list every node in it. A server"
-+ " never waits for itself.",
+                  + " never waits for itself.",
               "{value}" + RELOAD),
           new ReadinessCheck(
               "waits-no-more",
               WORTH_KNOWING,
               "the primary is asynchronous, although a standby has a synchronous"
-+ " setting that enough streaming standbys satisfy",
+                  + " setting that enough streaming standbys satisfy",
               facts ->
                   facts.primary().stream()
                       .flatMap(primary -> CommitWaits.waitsNoMore(facts, primary)),
               "{node} commits asynchronously, although {name} is configured for"
-+ " synchronous replication: recent commits can be lost if {node} fails.",
+                  + " synchronous replication: recent commits can be lost if {node} fails.",
               "If synchronous replication was suspended (commit-alone), enable it"
-+ " again. Enough standbys are streaming.",
+                  + " again. Enough standbys are streaming.",
               "ALTER SYSTEM SET synchronous_standby_names = '{value}'" + RELOAD),
           new ReadinessCheck(
               "less-kept-after",
               WORTH_KNOWING,
               "WAL archiving or logical decoding is enabled on the primary but not on a"
-+ " standby",
+                  + " standby",
               facts ->
                   facts.primary().stream()
                       .flatMap(primary ->
@@ -117,7 +115,7 @@ final class ProtectionChecks {
                                       .map(what -> Hit.on(standby, what, "")))),
               "If {node} is promoted, {name}.",
               "Copy archive_mode, archive_command and wal_level from the primary, and"
-+ " schedule a restart.",
+                  + " schedule a restart.",
               null),
           new ReadinessCheck(
               "does-not-wait",
@@ -132,7 +130,7 @@ final class ProtectionChecks {
                               .map(owner ->
                                   Hit.on(primary, owner, CommitWaits.waitingAgain(owner)))),
               "Commits of {name} on {node} do not wait for a standby to flush them, so"
-+ " a failover may lose them.",
+                  + " a failover may lose them.",
               "If this is not intended, enable synchronous_commit for them.",
               "{value}"),
           new ReadinessCheck(
@@ -141,36 +139,36 @@ final class ProtectionChecks {
               "a role or database turns synchronous commit off",
               ofPrimary(Kind.LOOSE_ROLE),
               "A session with the settings of {name} can switch to read-write and keep"
-+ " writing on a fenced {node}, which makes a switchover roll back.",
+                  + " writing on a fenced {node}, which makes a switchover roll back.",
               "Make sure these applications do not override"
-+ " default_transaction_read_only, or enable synchronous_commit for them"
-+ " during a switchover.",
+                  + " default_transaction_read_only, or enable synchronous_commit for them"
+                  + " during a switchover.",
               "{value}"),
           new ReadinessCheck(
               "other-nodes",
               WORTH_KNOWING,
               "nodes were added or deleted after synchronous replication was enabled"
-+ " with lose-nothing",
+                  + " with lose-nothing",
               facts -> outdatedList(facts).filter(_ -> !areTooFew(facts)),
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
-+ " be refused because data loss cannot be ruled out.",
+                  + " be refused because data loss cannot be ruled out.",
               "Enable synchronous replication again to update every server: on the"
-+ " cluster's inventory page, or with ./failover add {value} --lose-nothing"
-+ " on.",
+                  + " cluster's inventory page, or with ./failover add {value} --lose-nothing"
+                  + " on.",
               null),
           new ReadinessCheck(
               "too-few-nodes",
               WORTH_KNOWING,
               "fewer than three promotable nodes remain after synchronous replication"
-+ " was enabled with lose-nothing",
+                  + " was enabled with lose-nothing",
               facts -> outdatedList(facts).filter(_ -> areTooFew(facts)),
               "{node} has an outdated synchronous_standby_names: {name}. A failover may"
-+ " be refused because data loss cannot be ruled out, and writes block"
-+ " while no standby is available.",
+                  + " be refused because data loss cannot be ruled out, and writes block"
+                  + " while no standby is available.",
               "Add a node and enable synchronous replication again. Or restore the"
-+ " previous settings on the cluster's inventory page, or with ./failover"
-+ " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
-+ " SYSTEM RESET synchronous_standby_names on every server, primary first.",
+                  + " previous settings on the cluster's inventory page, or with ./failover"
+                  + " add {value} --lose-nothing off. To clear a manually set list, run ALTER"
+                  + " SYSTEM RESET synchronous_standby_names on every server, primary first.",
               null),
           new ReadinessCheck(
               "other-name",
@@ -189,15 +187,14 @@ final class ProtectionChecks {
                               .map(receiver ->
                                   Hit.on(standby, receiver.name(), standby.node().name()))),
               "{node} streams as {name}, which synchronous_standby_names does not list,"
-+ " so it may lack acknowledged commits.",
+                  + " so it may lack acknowledged commits.",
               "Add that name to the setting on all nodes, or add"
-+ " application_name={value} to its primary_conninfo.",
+                  + " application_name={value} to its primary_conninfo.",
               null),
           new ReadinessCheck(
               "read-only-role",
               WORTH_KNOWING,
-              "the Failover Dashboard role or its database sets"
-+ " default_transaction_read_only",
+              "the Failover Dashboard role or its database sets" + " default_transaction_read_only",
               facts ->
                   facts.primary().stream()
                       .flatMap(server ->
@@ -207,15 +204,15 @@ final class ProtectionChecks {
                               .filter(fact -> OF_ROLE.contains(fact.more()))
                               .map(fact -> Hit.on(server, owner(server, fact), fact.value()))),
               "On {node}, a role or database setting gives monitoring sessions"
-+ " default_transaction_read_only = {value}, which hides the server-wide"
-+ " value.",
+                  + " default_transaction_read_only = {value}, which hides the server-wide"
+                  + " value.",
               "Remove the setting from the Failover Dashboard role or its database.",
               "ALTER {name} RESET default_transaction_read_only"),
           new ReadinessCheck(
               "silence-waits",
               WORTH_KNOWING,
               "no synchronous quorum can fence the primary, and the policy only alerts"
-+ " when it is unresponsive",
+                  + " when it is unresponsive",
               facts ->
                   facts.lost().outcome() == Outcome.FAIL_OVER
                           && facts.primary().isPresent()
@@ -225,16 +222,14 @@ final class ProtectionChecks {
                           .map(why -> Hit.everywhere(why, ""))
                       : Stream.empty(),
               "An unresponsive primary would not be failed over automatically, because"
-+ " it may still be serving clients: {name}.",
+                  + " it may still be serving clients: {name}.",
               "Use synchronous replication with named, reachable standbys for all"
-+ " commits, or set on_silence_without_quorum to fail_over in the policy.",
+                  + " commits, or set on_silence_without_quorum to fail_over in the policy.",
               null));
 
   private ProtectionChecks() {}
 
-  /**
- * Returns the role or database that owns the setting, in ALTER syntax.
- */
+  /** Returns the role or database that owns the setting, in ALTER syntax. */
   private static String owner(Inspection server, Fact setting) {
     String role = "ROLE " + server.first(Kind.SERVER).map(Fact::more).orElse("");
     String database = "DATABASE " + server.first(Kind.DATABASE).map(Fact::name).orElse("");
@@ -245,9 +240,7 @@ final class ProtectionChecks {
     };
   }
 
-  /**
- * Finds a generated synchronous standby list that no longer matches the nodes.
- */
+  /** Finds a generated synchronous standby list that no longer matches the nodes. */
   private static Stream<Hit> outdatedList(ClusterFacts facts) {
     return facts.primary().stream()
         .flatMap(primary ->
@@ -256,17 +249,13 @@ final class ProtectionChecks {
                 .map(what -> Hit.on(primary, what, primary.node().address().toString())));
   }
 
-  /**
- * Returns whether too few nodes remain to enable synchronous replication again.
- */
+  /** Returns whether too few nodes remain to enable synchronous replication again. */
   private static boolean areTooFew(ClusterFacts facts) {
     return facts.primary().stream()
         .anyMatch(primary -> today(facts, primary.node()).size() - 1 < QuorumList.FEWEST_STANDBYS);
   }
 
-  /**
- * Returns the primary and the promotable nodes.
- */
+  /** Returns the primary and the promotable nodes. */
   private static Set<String> today(ClusterFacts facts, Node primary) {
     return facts.cluster().nodes().stream()
         .filter(node -> node.promotion() != Promotion.NEVER || node.equals(primary))

@@ -16,7 +16,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One readiness check: a condition and the finding it produces. In its texts, {@code {node}} is the server, and {@code {name}} and {@code {value}} are what was found.
+ * One readiness check: a condition and the finding it produces. In its texts, {@code {node}} is the
+ * server, and {@code {name}} and {@code {value}} are what was found.
+ *
  * @param id stable; used in findings, events and metrics
  * @param when the condition, for the manual
  * @param hits evaluates the condition
@@ -36,8 +38,9 @@ record ReadinessCheck(
   static final String RELOAD = ";\nSELECT pg_reload_conf()";
 
   /**
- * Settings that must be at least as high on a standby as on its primary (PostgreSQL manual, 26.4.3 "Administrator's Overview").
- */
+   * Settings that must be at least as high on a standby as on its primary (PostgreSQL manual,
+   * 26.4.3 "Administrator's Overview").
+   */
   static final List<String> LIMITS =
       List.of(
           "max_connections",
@@ -101,9 +104,7 @@ record ReadinessCheck(
     return found.stream().map(part).distinct().collect(joining(", "));
   }
 
-  /**
- * A failover does not need the primary, so a problem there blocks only a switchover.
- */
+  /** A failover does not need the primary, so a problem there blocks only a switchover. */
   private Severity severityOf(ClusterFacts facts, Hit hit) {
     boolean ofPrimary =
         hit.node().filter(node -> node.id().equals(facts.cluster().primary())).isPresent();

@@ -12,7 +12,8 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 
 /**
- * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that blocks a standby must come before {@code nobody-left}, which counts such findings.
+ * Runs all readiness checks for a cluster. docs/readiness.md is generated from them. A check that
+ * blocks a standby must come before {@code nobody-left}, which counts such findings.
  */
 public final class ReadinessTable {
   private static final Set<String> WHY_WATCHED =
@@ -37,19 +38,18 @@ public final class ReadinessTable {
 
   private ReadinessTable() {}
 
-  /**
- * Returns the ids of all checks.
- */
+  /** Returns the ids of all checks. */
   public static List<String> ids() {
     return ROWS.stream().map(ReadinessCheck::id).toList();
   }
 
   /**
- * Evaluates every check.
- * @param snapshot the cluster's current state
- * @param acts the inspection of every node, including failed ones
- * @param askedAt wall-clock time of the inspection
- */
+   * Evaluates every check.
+   *
+   * @param snapshot the cluster's current state
+   * @param acts the inspection of every node, including failed ones
+   * @param askedAt wall-clock time of the inspection
+   */
   public static Readiness of(
       Snapshot snapshot, Equipment equipment, WhoActs acts, Instant askedAt) {
     ClusterFacts facts = ClusterFacts.of(snapshot, equipment, acts);
@@ -66,9 +66,7 @@ public final class ReadinessTable {
         facts.found().stream().sorted(Comparator.comparing(Finding::severity)).toList());
   }
 
-  /**
- * Returns whether the check also applies to a cluster that is only monitored.
- */
+  /** Returns whether the check also applies to a cluster that is only monitored. */
   private static boolean ofWatched(ReadinessCheck row) {
     return WHY_WATCHED.contains(row.id())
         || row.id().startsWith(ManagementChecks.PATRONI)

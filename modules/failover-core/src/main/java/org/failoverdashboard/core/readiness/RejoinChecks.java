@@ -17,9 +17,7 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/**
- * Checks that the standbys and the former primary could follow a new primary.
- */
+/** Checks that the standbys and the former primary could follow a new primary. */
 final class RejoinChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
@@ -42,21 +40,21 @@ final class RejoinChecks {
               "slots-missing",
               LONG_WAY_BACK,
               "a standby lacks another standby's slot that cannot be created; commits"
-+ " would not block",
+                  + " would not block",
               facts ->
                   FollowerFindings.missingSlots(
                       facts, reader -> !facts.synchronous() || !FollowerFindings.isBound(reader)),
               "{node} lacks the replication slot {name}: after its promotion, the"
-+ " standby using that slot would stream without a slot or not at all.",
+                  + " standby using that slot would stream without a slot or not at all.",
               "Allow the Failover Dashboard role to create slots, and raise"
-+ " max_replication_slots if needed (requires a restart). Slots are then"
-+ " maintained on every node.",
+                  + " max_replication_slots if needed (requires a restart). Slots are then"
+                  + " maintained on every node.",
               "{value}"),
           new ReadinessCheck(
               "not-followed",
               LONG_WAY_BACK,
               "replication is asynchronous, and no standby could stream from a promoted"
-+ " standby",
+                  + " standby",
               facts -> facts.synchronous() ? Stream.empty() : FollowerFindings.notFollowed(facts),
               "{node} would have no standbys after its promotion: {name}.",
               "{value}",
@@ -76,9 +74,9 @@ final class RejoinChecks {
               "a standby's password file has no entry for another promotable node",
               FollowerFindings::withoutPassword,
               "{node} could not stream from {name} after a failover: its password file"
-+ " has no entry for {value}.",
+                  + " has no entry for {value}.",
               "Add an entry to the password file on {node}, or use * as host and port."
-+ " No reload is needed.",
+                  + " No reload is needed.",
               null),
           new ReadinessCheck(
               "timeline-fixed",
@@ -99,9 +97,9 @@ final class RejoinChecks {
               "a standby that may be promoted has a higher limit than another server",
               RejoinChecks::limitsAbove,
               "If a standby with a higher {name} is promoted, {node} will stop"
-+ " replaying or fail to start as a standby.",
+                  + " replaying or fail to start as a standby.",
               "Raise the setting and schedule a restart of {node}. Pause the cluster"
-+ " before restarting a primary.",
+                  + " before restarting a primary.",
               "ALTER SYSTEM SET {name} = {value}"),
           new ReadinessCheck(
               "shared-slot",
@@ -109,9 +107,9 @@ final class RejoinChecks {
               "two standbys use the same slot name on different servers",
               RejoinChecks::sharedSlots,
               "{node} shares the slot name {name} with another standby, so only one of"
-+ " them could stream from a new primary.",
+                  + " them could stream from a new primary.",
               "Create the slot {value} on its upstream server, and set"
-+ " primary_slot_name on {node}.",
+                  + " primary_slot_name on {node}.",
               "ALTER SYSTEM SET primary_slot_name = '{value}'" + RELOAD),
           new ReadinessCheck(
               "no-rewind",
@@ -124,9 +122,9 @@ final class RejoinChecks {
                               && server.setting("data_checksums").equals("off"))
                       .map(server -> Hit.on(server, "", "")),
               "After a failover or switchover, {node} would need a new base backup:"
-+ " pg_rewind requires wal_log_hints or data checksums.",
+                  + " pg_rewind requires wal_log_hints or data checksums.",
               "Enable wal_log_hints on all nodes and schedule a restart. Pause the"
-+ " cluster first, so that the restart cannot trigger a failover.",
+                  + " cluster first, so that the restart cannot trigger a failover.",
               "ALTER SYSTEM SET wal_log_hints = on"),
           // PostgreSQL's libpq_source.c, init_libpq_conn.
           new ReadinessCheck(
@@ -139,9 +137,9 @@ final class RejoinChecks {
                       .filter(standby -> standby.setting("full_page_writes").equals("off"))
                       .map(standby -> Hit.on(standby, "", "")),
               "If {node} is promoted, the former primary will need a new base backup:"
-+ " pg_rewind requires full_page_writes on its source.",
+                  + " pg_rewind requires full_page_writes on its source.",
               "Enable full_page_writes, unless base backups are quick and the file"
-+ " system prevents torn pages.",
+                  + " system prevents torn pages.",
               "ALTER SYSTEM SET full_page_writes = on" + RELOAD),
           new ReadinessCheck(
               "no-rejoin-command",
@@ -158,12 +156,12 @@ final class RejoinChecks {
               "rejoins-uncounted",
               LONG_WAY_BACK,
               "a node's synchronous standby name differs from its node name, and the"
-+ " rejoin command does not receive it",
+                  + " rejoin command does not receive it",
               RejoinChecks::rejoinsUncounted,
               "After a failover, {node} would rejoin under its node name and not count"
-+ " as synchronous: commits wait for {name}.",
+                  + " as synchronous: commits wait for {name}.",
               "Add the application_name placeholder to FAILOVER_REJOIN_COMMAND and use"
-+ " it in the script. See docs/rejoin.md.",
+                  + " it in the script. See docs/rejoin.md.",
               null));
 
   private RejoinChecks() {}
@@ -198,9 +196,7 @@ final class RejoinChecks {
         });
   }
 
-  /**
- * A standby keeps a slot that is named after it.
- */
+  /** A standby keeps a slot that is named after it. */
   private static Stream<Hit> sharedSlots(ClusterFacts facts) {
     Map<String, List<Inspection>> readers =
         facts

@@ -11,19 +11,17 @@ import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.network.Network;
 
 /**
- * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first matching entry decides, and no match means rejection (PostgreSQL manual, 20.1 "The pg_hba.conf File").
+ * Evaluates a standby's pg_hba.conf for the current replication and client addresses. The first
+ * matching entry decides, and no match means rejection (PostgreSQL manual, 20.1 "The pg_hba.conf
+ * File").
  */
 final class ReplicationRules {
-  /**
- * The most client addresses listed in one finding.
- */
+  /** The most client addresses listed in one finding. */
   private static final int SHOWN = 5;
 
   private ReplicationRules() {}
 
-  /**
- * Finds candidates that would reject another standby.
- */
+  /** Finds candidates that would reject another standby. */
   static Stream<Hit> refusals(ClusterFacts facts) {
     return facts
         .standbys()
@@ -51,8 +49,9 @@ final class ReplicationRules {
   }
 
   /**
- * Finds candidates that would reject current clients. The finding is cluster-wide if the first candidate rejects all of them.
- */
+   * Finds candidates that would reject current clients. The finding is cluster-wide if the first
+   * candidate rejects all of them.
+   */
   static Stream<Hit> clientsRefused(ClusterFacts facts) {
     List<String> clients =
         facts.primary().stream()
@@ -95,9 +94,7 @@ final class ReplicationRules {
         .toList();
   }
 
-  /**
- * A loopback address says nothing about connections between hosts, so it is accepted.
- */
+  /** A loopback address says nothing about connections between hosts, so it is accepted. */
   private static boolean admits(List<Fact> rules, String address) {
     Optional<Fact> first = rules.stream().filter(rule -> mayCover(rule, address)).findFirst();
     return Network.isLoopback(address) || first.filter(rule -> !rejects(rule)).isPresent();
@@ -108,8 +105,9 @@ final class ReplicationRules {
   }
 
   /**
- * Only the server can resolve a host name or {@code samenet}, so such an entry is assumed to allow access.
- */
+   * Only the server can resolve a host name or {@code samenet}, so such an entry is assumed to
+   * allow access.
+   */
   private static boolean mayCover(Fact rule, String address) {
     if (rule.value().isEmpty()) {
       return rule.name().equals("all") || !rejects(rule);

@@ -11,9 +11,7 @@ import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
-/**
- * Checks for conditions that block a switchover but not a failover.
- */
+/** Checks for conditions that block a switchover but not a failover. */
 final class SwitchoverChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
@@ -32,15 +30,15 @@ final class SwitchoverChecks {
                                       found.name() + " in database " + found.value(),
                                       found.more()))),
               "{node} has an enabled subscription ({name}) that would keep confirming"
-+ " rows during a switchover, and those rows would be lost.",
+                  + " rows during a switchover, and those rows would be lost.",
               "Disable the subscription before a switchover, and enable it on the new"
-+ " primary afterwards.",
+                  + " primary afterwards.",
               "{value}"),
           new ReadinessCheck(
               "superuser-session",
               FORBIDS_SWITCHOVER,
               "a superuser is connected to the primary, and the Failover Dashboard role"
-+ " is not a superuser",
+                  + " is not a superuser",
               facts ->
                   facts.primary().stream()
                       .filter(
@@ -54,9 +52,9 @@ final class SwitchoverChecks {
                                       found.name() + " via " + found.value(),
                                       found.more()))),
               "{node} has superuser sessions that Failover Dashboard cannot terminate:"
-+ " {name}. They could keep writing during a switchover.",
+                  + " {name}. They could keep writing during a switchover.",
               "Terminate them as a superuser, or have those applications use a role"
-+ " that is not a superuser.",
+                  + " that is not a superuser.",
               "SELECT pg_terminate_backend({value})"),
           new ReadinessCheck(
               "unheld-role",
@@ -64,9 +62,8 @@ final class SwitchoverChecks {
               "a role or database turns off both read-only and waiting for standbys",
               ofPrimary(Kind.UNHELD_ROLE),
               "{node} would keep accepting writes from sessions with the settings of"
-+ " {name} while fenced, and those writes would be lost.",
-              "Remove the override of default_transaction_read_only or of"
-+ " synchronous_commit.",
+                  + " {name} while fenced, and those writes would be lost.",
+              "Remove the override of default_transaction_read_only or of" + " synchronous_commit.",
               "{value}"),
           new ReadinessCheck(
               "no-wal",
@@ -79,7 +76,7 @@ final class SwitchoverChecks {
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} receives no WAL and is falling behind.",
               "Check its log, its primary_conninfo, its slot, and whether the primary"
-+ " still has the WAL that it needs.",
+                  + " still has the WAL that it needs.",
               "SELECT name, setting FROM pg_settings WHERE name LIKE 'primary%'"),
           new ReadinessCheck(
               "cascaded",
@@ -95,7 +92,7 @@ final class SwitchoverChecks {
                               .map(from ->
                                   Hit.on(standby, from.value() + " port " + from.more(), ""))),
               "{node} streams from another standby, {name}, which a switchover detaches"
-+ " first, so it would not receive the final WAL.",
+                  + " first, so it would not receive the final WAL.",
               "Switch over to a direct standby, or point {node} at the primary first.",
               null),
           new ReadinessCheck(
@@ -112,7 +109,7 @@ final class SwitchoverChecks {
                               Long.toString(standby.number("recovery_min_apply_delay") / 1000),
                               "")),
               "{node} has a replay delay of {name} seconds and must catch up before it"
-+ " can accept writes.",
+                  + " can accept writes.",
               "If the delay is not intended, remove it.",
               "ALTER SYSTEM SET recovery_min_apply_delay = 0" + RELOAD),
           new ReadinessCheck(
@@ -125,7 +122,7 @@ final class SwitchoverChecks {
                       .flatMap(standby ->
                           heldUp(standby).stream().map(wait -> Hit.on(standby, wait, ""))),
               "{node} has stalled WAL replay ({name}) and must catch up before it can"
-+ " accept writes.",
+                  + " accept writes.",
               "Terminate the conflicting query, or check restore_command.",
               "SELECT pid, usename, application_name, query_start, query FROM pg_stat_activity"
                   + " WHERE backend_type = 'client backend' ORDER BY xact_start"));

@@ -4,6 +4,7 @@ import java.util.UUID;
 
 /**
  * This installation's record of its ownership of a cluster.
+ *
  * @param installation its id
  * @param taken the number of its last takeover; 0 if none
  * @param fresh the takeover is so recent that the previous owner may not have noticed
@@ -11,16 +12,12 @@ import java.util.UUID;
  * @param acting one of its instances is running one now
  */
 public record Title(UUID installation, int taken, boolean fresh, boolean acted, boolean acting) {
-  /**
- * Returns the record for a cluster that the installation has never changed or taken over.
- */
+  /** Returns the record for a cluster that the installation has never changed or taken over. */
   public static Title of(UUID installation) {
     return new Title(installation, 0, false, false, false);
   }
 
-  /**
- * Returns this record as it is when an operation starts.
- */
+  /** Returns this record as it is when an operation starts. */
   public Title aboutToAct() {
     return new Title(installation, taken, fresh, true, true);
   }

@@ -12,9 +12,7 @@ import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.postgres.RightQuestions;
 
-/**
- * Advisory checks for archives, slots, certificates and passwords. They block nothing.
- */
+/** Advisory checks for archives, slots, certificates and passwords. They block nothing. */
 final class UpkeepChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
@@ -28,10 +26,10 @@ final class UpkeepChecks {
                       .filter(standby -> standby.setting("restore_command").equals("true"))
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} runs restore_command about six times during promotion, so a slow"
-+ " archive delays a failover and can make a switchover roll back.",
+                  + " archive delays a failover and can make a switchover roll back.",
               "Measure how long restore_command takes for a missing file. If it takes"
-+ " seconds, clear it before a switchover and reload (restart before"
-+ " PostgreSQL 14).",
+                  + " seconds, clear it before a switchover and reload (restart before"
+                  + " PostgreSQL 14).",
               "ALTER SYSTEM SET restore_command = ''" + RELOAD),
           new ReadinessCheck(
               "lost-slot",
@@ -39,10 +37,10 @@ final class UpkeepChecks {
               "a replication slot is invalidated",
               ofAll(Kind.LOST_SLOT),
               "The slot {name} on {node} is invalidated ({value}): its consumer cannot"
-+ " resume streaming and may need to be rebuilt.",
+                  + " resume streaming and may need to be rebuilt.",
               "Terminate its WAL sender, if any, and drop the slot. Given the"
-+ " privilege, Failover Dashboard recreates standby slots within a minute,"
-+ " unless that would disconnect the only synchronous standby.",
+                  + " privilege, Failover Dashboard recreates standby slots within a minute,"
+                  + " unless that would disconnect the only synchronous standby.",
               "SELECT pg_terminate_backend(active_pid), pg_sleep(0.005) FROM pg_replication_slots"
                   + " WHERE slot_name = '{name}' AND active;\n"
                   + "SELECT pg_drop_replication_slot('{name}')"),
@@ -52,21 +50,21 @@ final class UpkeepChecks {
               "an unused slot on a standby holds back VACUUM",
               facts -> facts.standbys().flatMap(standby -> hitsOn(standby, Kind.XMIN_SLOT)),
               "The unused slot {name} on {node} holds back VACUUM on the primary, which"
-+ " causes table bloat.",
+                  + " causes table bloat.",
               "Restart the standby that uses the slot. Drop the slot only if it is no"
-+ " longer needed, because its standby would need a new base backup.",
+                  + " longer needed, because its standby would need a new base backup.",
               "SELECT pg_drop_replication_slot('{name}')"),
           new ReadinessCheck(
               "other-slot-stays",
               WORTH_KNOWING,
               "an external consumer streams from the primary using a slot that a"
-+ " standby lacks",
+                  + " standby lacks",
               FollowerFindings::otherSlotsLacking,
               "{node} lacks the slot {name}, used by an external consumer such as a"
-+ " backup tool, which would stop and miss WAL after a failover.",
+                  + " backup tool, which would stop and miss WAL after a failover.",
               "Create the slot right after a failover, before the consumer reconnects,"
-+ " and take a new base backup. Creating it earlier would retain WAL"
-+ " indefinitely.",
+                  + " and take a new base backup. Creating it earlier would retain WAL"
+                  + " indefinitely.",
               "SELECT pg_create_physical_replication_slot('{name}', true)"),
           new ReadinessCheck(
               "logical-slot-stays",
@@ -77,12 +75,12 @@ final class UpkeepChecks {
                       .standbys()
                       .flatMap(standby -> FollowerFindings.logicalSlotsLacking(facts, standby)),
               "{node} lacks the logical slots {name}: after its promotion, subscribers"
-+ " and change data capture would stop or miss rows.",
+                  + " and change data capture would stop or miss rows.",
               "On PostgreSQL 17 or later, set failover = true on the slot. On the"
-+ " standby, set sync_replication_slots, hot_standby_feedback,"
-+ " primary_slot_name and a dbname in primary_conninfo. On older versions,"
-+ " use pg_failover_slots or recreate the slots on the new primary before"
-+ " clients write.",
+                  + " standby, set sync_replication_slots, hot_standby_feedback,"
+                  + " primary_slot_name and a dbname in primary_conninfo. On older versions,"
+                  + " use pg_failover_slots or recreate the slots on the new primary before"
+                  + " clients write.",
               null),
           new ReadinessCheck(
               "subscribers-would-wait",
@@ -91,22 +89,22 @@ final class UpkeepChecks {
                   + " or one that it lacks",
               facts -> facts.standbys().flatMap(FollowerFindings::awaitedInVain),
               "If {node} is promoted, its logical subscribers may stall:"
-+ " synchronized_standby_slots makes them wait for {name}.",
+                  + " synchronized_standby_slots makes them wait for {name}.",
               "List only the slots of the other nodes. pg_basebackup copies this"
-+ " setting from the primary.",
+                  + " setting from the primary.",
               "ALTER SYSTEM SET synchronized_standby_slots = '{value}'" + RELOAD),
           new ReadinessCheck(
               "slot-sync-waits",
               WORTH_KNOWING,
               "a standby on 17.0 to 17.9 or 18.0 to 18.3 has sync_replication_slots on,"
-+ " and the Failover Dashboard role is not a superuser",
+                  + " and the Failover Dashboard role is not a superuser",
               facts ->
                   facts
                       .standbys()
                       .filter(UpkeepChecks::waitsForSlotSync)
                       .map(standby -> Hit.on(standby, "", "")),
               "{node} could take up to 15 minutes to promote if the primary hangs,"
-+ " because Failover Dashboard cannot terminate its slot sync worker.",
+                  + " because Failover Dashboard cannot terminate its slot sync worker.",
               "Update to 17.10 or 18.4, or make the Failover Dashboard role a superuser.",
               null),
           new ReadinessCheck(
@@ -115,10 +113,10 @@ final class UpkeepChecks {
               "a standby sorts text by another version of the C library than the primary",
               FollowerFindings::sortingOtherwise,
               "{node} uses glibc {name} collations, and the primary uses {value}. If"
-+ " the sort orders differ, as across version 2.28, indexes can miss rows"
-+ " and allow duplicates after promotion.",
+                  + " the sort orders differ, as across version 2.28, indexes can miss rows"
+                  + " and allow duplicates after promotion.",
               "Run the same operating system release on all nodes, or REINDEX each"
-+ " database after the switchover, before clients write.",
+                  + " database after the switchover, before clients write.",
               null),
           new ReadinessCheck(
               "unlogged-tables",
@@ -132,9 +130,9 @@ final class UpkeepChecks {
                               .standbys()
                               .map(standby -> Hit.on(standby, found.name(), found.value()))),
               "If {node} is promoted, the unlogged tables in these databases will be"
-+ " empty: {name}.",
+                  + " empty: {name}.",
               "Use ALTER TABLE ... SET LOGGED on tables that must survive a failover."
-+ " This query lists the unlogged tables of a database.",
+                  + " This query lists the unlogged tables of a database.",
               "SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u' AND relkind = 'r'"),
           new ReadinessCheck(
               "prepared-transaction",
@@ -142,7 +140,7 @@ final class UpkeepChecks {
               "the primary has prepared transactions",
               ofPrimary(Kind.PREPARED),
               "{node} has prepared transactions ({name}), which keep their locks on a"
-+ " new primary until they are committed or rolled back.",
+                  + " new primary until they are committed or rolled back.",
               "Roll back any abandoned ones in database {value}.",
               "ROLLBACK PREPARED '{name}'"),
           new ReadinessCheck(
@@ -151,7 +149,7 @@ final class UpkeepChecks {
               "a server certificate expires within 30 days",
               ofAll(Kind.CERTIFICATE),
               "The certificate of {node} expires on {name}, after which standbys and"
-+ " clients that verify it cannot connect.",
+                  + " clients that verify it cannot connect.",
               "Renew it, and reload.",
               "SELECT pg_reload_conf()"),
           new ReadinessCheck(
@@ -163,7 +161,7 @@ final class UpkeepChecks {
                       .flatMap(primary -> primary.all(Kind.PASSWORD_END))
                       .map(role -> Hit.everywhere(role.name(), role.value())),
               "The password of {name} expires on {value}, after which monitoring or"
-+ " replication connections using it will fail.",
+                  + " replication connections using it will fail.",
               "Change the password, also in the inventory, or extend its validity.",
               "ALTER ROLE \"{name}\" VALID UNTIL 'infinity'"),
           new ReadinessCheck(
@@ -176,7 +174,7 @@ final class UpkeepChecks {
                       .filter(server -> server.setting("fsync").equals("off"))
                       .map(server -> Hit.on(server, "", "")),
               "{node} has fsync off, so a power failure can lose commits and corrupt"
-+ " its data.",
+                  + " its data.",
               "Enable fsync unless all data can be recreated.",
               "ALTER SYSTEM SET fsync = on" + RELOAD),
           new ReadinessCheck(
@@ -185,7 +183,7 @@ final class UpkeepChecks {
               "a server's last attempt to archive WAL failed",
               ofAll(Kind.ARCHIVE_FAILURE),
               "{node} failed to archive WAL at {value}: WAL accumulates until the disk"
-+ " is full and the server stops.",
+                  + " is full and the server stops.",
               "Check the server log for archive_command errors.",
               "SELECT * FROM pg_stat_archiver"));
 

@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines from the server inspections which installation or tool manages a cluster. Two managers would undo each other's changes.
+ * Determines from the server inspections which installation or tool manages a cluster. Two managers
+ * would undo each other's changes.
+ *
  * @param title this installation's ownership record
  * @param patroni the state reported by the configured Patroni; null if there is none
  */
@@ -24,8 +26,9 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
- * Keeps the previously known owner if no server responded. The servers may be in a restart that the owner requested.
- */
+   * Keeps the previously known owner if no server responded. The servers may be in a restart that
+   * the owner requested.
+   */
   public WhoActs since(Optional<WhoActs> last) {
     if (last.isEmpty() || answered().findAny().isPresent()) {
       return this;
@@ -48,26 +51,23 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
- * Returns whether the role may neither promote nor repoint, as on managed services or with {@code failover_watch}.
- */
+   * Returns whether the role may neither promote nor repoint, as on managed services or with {@code
+   * failover_watch}.
+   */
   boolean nobody() {
     return answered().findAny().isPresent()
         && answered()
             .allMatch(server -> server.missing("promote", "set-primary-conninfo").count() == 2);
   }
 
-  /**
- * Returns other failover managers, unless Patroni is configured.
- */
+  /** Returns other failover managers, unless Patroni is configured. */
   Stream<Fact> managers() {
     return patroni == null
         ? servers.stream().flatMap(server -> server.all(Kind.MANAGER))
         : Stream.empty();
   }
 
-  /**
- * Returns the effective ownership marker, if any.
- */
+  /** Returns the effective ownership marker, if any. */
   private Optional<Hold> held() {
     return servers.stream().flatMap(WhoActs::holds).max(Hold.LATEST);
   }
@@ -76,25 +76,19 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return server.all(Kind.HOLD).flatMap(fact -> Hold.parse(fact.name()).stream());
   }
 
-  /**
- * Returns another installation's marker, unless this one has taken over since.
- */
+  /** Returns another installation's marker, unless this one has taken over since. */
   Optional<Hold> heldElsewhere() {
     return held()
         .filter(hold -> !hold.installation().equals(title.installation()))
         .filter(hold -> hold.taken() >= title.taken());
   }
 
-  /**
- * Returns whether the effective marker belongs to this installation.
- */
+  /** Returns whether the effective marker belongs to this installation. */
   public boolean heldHere() {
     return held().filter(hold -> hold.installation().equals(title.installation())).isPresent();
   }
 
-  /**
- * Returns whether this installation must not change the servers.
- */
+  /** Returns whether this installation must not change the servers. */
   boolean notUs() {
     return title.fresh() || others();
   }
@@ -107,8 +101,9 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
- * Returns the servers on which ALTER SYSTEM may be tested: they are owned here and no operation is running.
- */
+   * Returns the servers on which ALTER SYSTEM may be tested: they are owned here and no operation
+   * is running.
+   */
   public List<Inspection> atRest() {
     boolean fenced =
         answered()
@@ -118,19 +113,18 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return rests ? answered().filter(server -> !server.node().maintenance()).toList() : List.of();
   }
 
-  /**
- * Returns the number of the next takeover; empty if no other installation owns the cluster.
- */
+  /** Returns the number of the next takeover; empty if no other installation owns the cluster. */
   public Optional<Integer> toTakeOver() {
     return heldElsewhere().map(hold -> hold.taken() + 1);
   }
 
   /**
- * Returns the marker to write on the primary; empty if it is current or not allowed. Monitoring alone never claims a cluster.
- */
+   * Returns the marker to write on the primary; empty if it is current or not allowed. Monitoring
+   * alone never claims a cluster.
+   */
   public Optional<Hold> toLeave(Cluster cluster, String observer) {
     // The control database may have lost a takeover. The number must not decrease, or the
-// previous owner would resume managing the cluster.
+    // previous owner would resume managing the cluster.
     int taken =
         held()
             .filter(hold -> hold.installation().equals(title.installation()))
@@ -149,9 +143,7 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return stands || !acts || others() ? Optional.empty() : Optional.of(own);
   }
 
-  /**
- * Returns all markers on a node, sorted, one per line.
- */
+  /** Returns all markers on a node, sorted, one per line. */
   public String holdsOn(Node node) {
     return answered()
         .filter(server -> server.node().id().equals(node.id()))
@@ -162,8 +154,9 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
   }
 
   /**
- * Returns the server that was published in a later term than the control database knows, after that lost data. Of two with the same term, the unfenced one wins.
- */
+   * Returns the server that was published in a later term than the control database knows, after
+   * that lost data. Of two with the same term, the unfenced one wins.
+   */
   public Optional<Inspection> publishedLater(Cluster cluster) {
     Comparator<Inspection> latest =
         Comparator.<Inspection>comparingLong(server -> termOn(server, cluster))
@@ -178,9 +171,7 @@ public record WhoActs(List<Inspection> servers, Title title, @Nullable PatroniCl
     return two ? Optional.empty() : later.stream().findFirst();
   }
 
-  /**
- * Returns the term in this installation's marker on that server; 0 if there is none.
- */
+  /** Returns the term in this installation's marker on that server; 0 if there is none. */
   public long termOn(Inspection server, Cluster cluster) {
     return holds(server)
         .filter(hold -> hold.installation().equals(title.installation()))

@@ -6,9 +6,7 @@ import java.util.List;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 
-/**
- * Checks for conditions that block writes, now or after a promotion.
- */
+/** Checks for conditions that block writes, now or after a promotion. */
 final class WriteChecks {
   static final List<ReadinessCheck> ROWS =
       List.of(
@@ -19,7 +17,7 @@ final class WriteChecks {
               facts -> facts.primary().stream().flatMap(CommitWaits::commitsWait),
               "Writes on {node} are blocked: commits wait for {name}.",
               "Restore a synchronous standby, or let the primary commit without one for"
-+ " now (commit-alone, docs/operating.md).",
+                  + " now (commit-alone, docs/operating.md).",
               null),
           new ReadinessCheck(
               "commits-would-wait",
@@ -28,10 +26,10 @@ final class WriteChecks {
                   + " left",
               CommitWaits::commitsWouldWait,
               "After a failover to {name}, writes would block until the former primary"
-+ " rejoins: commits wait for {value}.",
+                  + " rejoins: commits wait for {value}.",
               "Add a standby and list it in synchronous_standby_names on every node, or"
-+ " be prepared to let the new primary commit without one (commit-alone,"
-+ " docs/operating.md).",
+                  + " be prepared to let the new primary commit without one (commit-alone,"
+                  + " docs/operating.md).",
               null),
           // PostgreSQL's xlogarchive.c: RestoreArchivedFile, ExecuteRecoveryCommand.
           new ReadinessCheck(
@@ -41,8 +39,8 @@ final class WriteChecks {
                   + " above 125",
               FollowerFindings::endedByCommand,
               "{name} would shut down if the host used by its {value} failed with the"
-+ " primary: PostgreSQL treats an exit status above 125, as from a failed"
-+ " ssh, as fatal.",
+                  + " primary: PostgreSQL treats an exit status above 125, as from a failed"
+                  + " ssh, as fatal.",
               "Append || false to that command, and reload (restore_command before PostgreSQL 14:"
                   + " restart).",
               null),
@@ -59,7 +57,7 @@ final class WriteChecks {
               "replay-held-by-superuser",
               HOLDS_WRITES_UP,
               "a standby's replay is blocked while a superuser has an open transaction"
-+ " there, and the Failover Dashboard role is not a superuser",
+                  + " there, and the Failover Dashboard role is not a superuser",
               facts ->
                   facts
                       .standbys()
@@ -70,10 +68,10 @@ final class WriteChecks {
                               .isPresent())
                       .map(standby -> Hit.everywhere(standby.node().name(), "")),
               "A failover to {name} could stall until a superuser's transaction there"
-+ " ends or max_standby_streaming_delay expires: replay is blocked, and"
-+ " Failover Dashboard cannot terminate that session.",
+                  + " ends or max_standby_streaming_delay expires: replay is blocked, and"
+                  + " Failover Dashboard cannot terminate that session.",
               "Terminate that session, or run its queries with a role that is not a"
-+ " superuser.",
+                  + " superuser.",
               "SELECT pid, usename, application_name, query_start, query FROM pg_stat_activity"
                   + " WHERE xact_start IS NOT NULL ORDER BY xact_start"));
 

@@ -49,12 +49,12 @@ class ReadinessRulesTest {
     "beta, WORTH_KNOWING, switchover-ordered",
     "alpha, LONG_WAY_BACK, switchover-ordered",
   })
-  void aSwitchoverIsRefusedBeforeItBegins(@Nullable String node, Severity severity, String rule) {
+  void blockingFindingRefusesSwitchover(@Nullable String node, Severity severity, String rule) {
     assertThat(switchOver("beta", found(false, severity, node)).rule()).isEqualTo(rule);
   }
 
   @Test
-  void aVetoSaysWhatToDo() {
+  void vetoIncludesRemedy() {
     assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "alpha")).vetoes())
         .containsExactly(new Veto("a-check", "alpha is broken", "Mend it."));
     assertThat(switchOver("beta", found(false, Severity.FORBIDS_SWITCHOVER, "beta")).reason())
@@ -63,7 +63,7 @@ class ReadinessRulesTest {
 
   /** Such as a logical slot that the target lacks. */
   @Test
-  void whatIsWorseAfterwardsIsSaidBefore() {
+  void switchoverReasonListsTargetFindings() {
     assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "beta")).reason())
         .isEqualTo("beta becomes the primary; nothing acknowledged is lost; beta is broken");
     assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "gamma")).reason())
@@ -73,7 +73,7 @@ class ReadinessRulesTest {
   }
 
   @Test
-  void withoutATargetTheOtherStandbyIsTaken() {
+  void picksUnblockedStandbyWithoutTarget() {
     Readiness readiness = found(false, Severity.FORBIDS_SWITCHOVER, "beta");
 
     assertThat(switchOver(null, readiness).subject()).isEqualTo(cluster.node("gamma").id());
@@ -81,14 +81,14 @@ class ReadinessRulesTest {
 
   /** Whoever is named is the only one that would be promoted. */
   @Test
-  void theNamedTargetIsTheOneThatIsPromised() {
+  void predictionUsesNamedTarget() {
     assertThat(switchOver("gamma", Readiness.CLEAR).first().map(Candidate::node))
         .contains(cluster.node("gamma"));
     assertThat(switchOver("beta", found(false, Severity.FORBIDS_BOTH, "beta")).first()).isEmpty();
   }
 
   @Test
-  void aFailoverIsPromisedToWhoeverNoCheckBars() {
+  void predictsFailoverToUnblockedStandby() {
     Decision decision =
         ReadinessRules.promise(
             cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, "beta"));
@@ -108,7 +108,7 @@ class ReadinessRulesTest {
     "upstream-fixed, REFUSE, loss-not-allowed",
     "upstream-unreadable, REFUSE, loss-not-allowed",
   })
-  void whoeverCanBeCutIsReadThoughItMayNotBePromoted(String check, Outcome outcome, String rule) {
+  void blockedButDetachableStandbyCountsForQuorum(String check, Outcome outcome, String rule) {
     Decision decision =
         ReadinessRules.promise(
             cluster.snapshot().ifPrimaryDied(), found(check, false, Severity.FORBIDS_BOTH, "beta"));
@@ -123,7 +123,7 @@ class ReadinessRulesTest {
 
   /** What a commit waited for may be there, and nowhere else. */
   @Test
-  void whatOnlyABarredStandbyHoldsWouldBeLost() {
+  void walOnlyOnBlockedStandbyCountsAsLoss() {
     TestCluster ahead =
         new TestCluster().writes("alpha", 2000).streams("beta", 2000).streams("gamma", 1000);
     Readiness barred = found("limits-below-primary", false, Severity.FORBIDS_BOTH, "beta");
@@ -133,7 +133,7 @@ class ReadinessRulesTest {
   }
 
   @Test
-  void noFailoverIsPromisedThatACheckForbids() {
+  void clusterWideBlockerPredictsRefusal() {
     Decision decision =
         ReadinessRules.promise(
             cluster.snapshot().ifPrimaryDied(), found(false, Severity.FORBIDS_BOTH, null));
@@ -145,7 +145,7 @@ class ReadinessRulesTest {
   /** A dead primary leaves nothing to be careful of; only where nothing can be done nothing is. */
   @ParameterizedTest
   @CsvSource({"false, FAIL_OVER", "true, REFUSE"})
-  void aFailoverIsTriedUnlessTheClusterIsWatchedOnly(boolean watchedOnly, Outcome outcome) {
+  void attemptsFailoverUnlessMonitoredOnly(boolean watchedOnly, Outcome outcome) {
     Decision decided = TestCluster.dead().snapshot().decide();
 
     assertThat(
@@ -155,7 +155,7 @@ class ReadinessRulesTest {
   }
 
   @Test
-  void whereNothingMayBeChangedTheRefusalSaysWhy() {
+  void monitoredOnlyRefusalNamesCause() {
     Readiness readiness = found(false, Severity.FORBIDS_FAILOVER, "alpha").asWatchedOnly();
 
     assertThat(ReadinessRules.permitted(TestCluster.dead().snapshot().decide(), readiness))
@@ -169,8 +169,7 @@ class ReadinessRulesTest {
     "true, FORBIDS_FAILOVER, not-ready",
     "true, WORTH_KNOWING, primary-dead",
   })
-  void whatLeavesOnlyOrdersForbidsThePromiseWhereSomebodyElseDecides(
-      boolean watchedOnly, Severity severity, String rule) {
+  void externalManagerPredictsRefusal(boolean watchedOnly, Severity severity, String rule) {
     Readiness readiness = found(watchedOnly, severity, "alpha");
 
     assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).rule())
@@ -178,7 +177,7 @@ class ReadinessRulesTest {
   }
 
   @Test
-  void whatIsWorseAfterAFailoverIsSaidOnlyWhereOneIsPromised() {
+  void listsFindingsOnlyWhenFailoverIsPredicted() {
     Readiness readiness = found(false, Severity.WORTH_KNOWING, "beta");
 
     assertThat(ReadinessRules.promise(cluster.snapshot().ifPrimaryDied(), readiness).reason())

@@ -19,10 +19,7 @@ import org.failoverdashboard.core.readiness.Inspection.Refusal;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the servers of a {@link TestCluster} say to a fresh sign-in: nothing stands in the way.
- * Every test changes what it is about.
- */
+/** Builds server inspections for a {@link TestCluster}. By default they produce no findings. */
 final class Answers {
   private static final String NAMES = "ANY 1 (alpha, beta, gamma)";
 

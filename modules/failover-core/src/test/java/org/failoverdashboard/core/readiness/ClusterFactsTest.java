@@ -17,7 +17,7 @@ class ClusterFactsTest {
   private final Answers servers = new Answers(cluster);
 
   @Test
-  void aStandbyIsCascadedWhereAnotherListsItAndThePrimaryDoesNot() {
+  void standbyListedOnlyByAnotherStandbyIsCascaded() {
     betaStreamsFrom("another-address")
         .silent("alpha", Kind.SENDER)
         .says("alpha", Kind.SENDER, "gamma", "streaming", "")
@@ -27,7 +27,7 @@ class ClusterFactsTest {
   }
 
   @Test
-  void aStrangerOfItsNameBehindAnotherStandbyDoesNotMakeItCascaded() {
+  void unrelatedReceiverWithSameNameDoesNotImplyCascade() {
     servers.says("gamma", Kind.SENDER, "beta", "streaming", "");
 
     assertThat(servers.found("cascaded")).isEmpty();
@@ -35,13 +35,13 @@ class ClusterFactsTest {
 
   /** As through a tunnel that begins on its own host. */
   @Test
-  void nobodyStreamsFromHimself() {
+  void standbyIsNeverItsOwnUpstream() {
     assertThat(betaStreamsFrom("beta").found("cascaded")).isEmpty();
   }
 
   /** It is dead by then, and what it was last seen to hold still counts. */
   @Test
-  void aPrimaryThatRefusesUsHidesNothingThatForbidsAFailover() {
+  void primaryRejectingConnectionsDoesNotHideFailoverBlockers() {
     servers.refuses("alpha", "28P01").set("beta", "allow_alter_system", "off");
 
     assertThat(servers.found()).contains("loss-not-allowed");
@@ -49,7 +49,7 @@ class ClusterFactsTest {
 
   @ParameterizedTest
   @EnumSource(Severity.class)
-  void onlyWhatForbidsBothKeepsAStandbyFromBeingPromoted(Severity severity) {
+  void onlyHighestSeverityBlocksPromotion(Severity severity) {
     ClusterFacts facts =
         ClusterFacts.of(cluster.snapshot(), new Equipment(true, true, null), servers.acts())
             .after(List.of(new Finding("any", severity, "beta", "It is so.", "Mend it.", null)));

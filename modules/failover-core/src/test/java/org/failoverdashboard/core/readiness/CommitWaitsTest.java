@@ -31,7 +31,7 @@ class CommitWaitsTest {
 
   /** As pg_basebackup copies it: once beta leads, gamma alone could confirm anything. */
   @Test
-  void aSettingThatLeavesOutTheOldPrimaryProtectsLess() {
+  void warnsWhenSettingOmitsFormerPrimary() {
     String names = "ANY 1 (beta, gamma)";
     TestCluster copied =
         new TestCluster()
@@ -53,7 +53,7 @@ class CommitWaitsTest {
 
   /** Its name there is not the old primary's, though nobody streams by it now. */
   @Test
-  void aStandbyThatIsAwayIsNotTakenForTheOldPrimary() {
+  void unavailableStandbyIsNotCountedAsFormerPrimary() {
     String names = "ANY 1 (beta, gamma)";
     TestCluster away =
         new TestCluster()
@@ -84,7 +84,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void anOldPrimaryThatNobodyNamesBringsNoWritesBack() {
+  void unlistedFormerPrimaryDoesNotUnblockWrites() {
     assertThat(only(pair("beta"), "commits-would-wait").consequence())
         .endsWith(
             "commits wait for 1 of its standbys, and 0 would be left; with the old one back 0"
@@ -95,7 +95,7 @@ class CommitWaitsTest {
 
   /** Its fence stands there until it is promoted. */
   @Test
-  void anOldPrimaryThatWasMadeAStandbyByHandWouldWaitAsBefore() {
+  void manuallyRejoinedPrimaryKeepsItsSynchronousSetting() {
     Answers fenced =
         with(TestCluster.healthy(), "ANY 1 (alpha, beta, gamma)")
             .set("beta", NAMES, WaitForNobody.insteadOf("ANY 1 (alpha, beta, gamma)", 7));
@@ -104,7 +104,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void commitsThatWaitForTheirOwnDiskAloneAreNotProtectedByStandbys() {
+  void localSynchronousCommitCountsAsAsynchronous() {
     Answers servers = pair("ANY 1 (alpha, beta)");
     for (String node : List.of("alpha", "beta")) {
       servers.set(node, "synchronous_commit", "local");
@@ -115,7 +115,7 @@ class CommitWaitsTest {
 
   /** A failover leaves it alone, streaming from the old primary. */
   @Test
-  void aStandbyInMaintenanceConfirmsNothingToANewPrimary() {
+  void standbyInMaintenanceDoesNotCountAfterFailover() {
     TestCluster cluster = TestCluster.healthy().maxLossBytes(16 << 20).maintenance("gamma");
 
     assertThat(new Answers(cluster).found())
@@ -124,7 +124,7 @@ class CommitWaitsTest {
 
   /** It starts to receive from another primary only when its replay has come to the end. */
   @Test
-  void aStandbyThatReplaysLateOrNotAtAllConfirmsNothingToANewPrimary() {
+  void delayedOrPausedStandbyDoesNotCountAfterFailover() {
     Answers delayed =
         new Answers(TestCluster.healthy()).set("gamma", "recovery_min_apply_delay", "60000");
     Answers paused =
@@ -137,7 +137,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void aStandbyThatCannotBeTurnedConfirmsNothingToANewPrimary() {
+  void standbyThatCannotBeRepointedDoesNotCountAfterFailover() {
     TestCluster cluster = TestCluster.healthy().maxLossBytes(16 << 20);
 
     assertThat(new Answers(cluster).set("beta", "allow_alter_system", "off").found())
@@ -156,7 +156,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void whatProtectsMoreLeavesTheProofThatNothingIsLost() {
+  void suggestedSettingKeepsFailoverLossless() {
     String names = "ANY 1 (\"15/main\")";
     Answers servers = with(onDebian(names), names).silent("alpha", Kind.SENDER);
     for (String standby : List.of("beta", "gamma")) {
@@ -177,7 +177,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void commitsThatWaitUntilAStandbyHasWrittenThemWaitForStandbysToo() {
+  void remoteWriteCountsAsSynchronous() {
     Answers servers = new Answers(TestCluster.healthy()).silent("alpha", Kind.SENDER);
     ALL.forEach(node -> servers.set(node, "synchronous_commit", "remote_write"));
 
@@ -185,7 +185,7 @@ class CommitWaitsTest {
   }
 
   @Test
-  void aStandbyThatStillCatchesUpConfirmsNothing() {
+  void catchingUpStandbyDoesNotConfirmCommits() {
     Answers servers =
         new Answers(TestCluster.healthy())
             .silent("alpha", Kind.SENDER)
@@ -195,14 +195,14 @@ class CommitWaitsTest {
   }
 
   @Test
-  void aStandbyThatTheNewPrimaryDoesNotNameConfirmsNothingToIt() {
+  void unlistedStandbyDoesNotCountAfterFailover() {
     Answers servers = new Answers(TestCluster.healthy()).set("beta", NAMES, "ANY 1 (alpha, beta)");
 
     assertThat(servers.found()).contains("commits-would-wait");
   }
 
   @Test
-  void aLowerLevelOfCommitsProtectsLess() {
+  void warnsAboutWeakerSynchronousCommitLevel() {
     Answers servers =
         new Answers(TestCluster.healthy()).set("beta", "synchronous_commit", "remote_write");
 
@@ -213,7 +213,7 @@ class CommitWaitsTest {
   /** With fewer the advice would stop all writes. */
   @ParameterizedTest
   @CsvSource({"2, true", "3, false"})
-  void waitingAgainIsAdvisedOnlyWhereEnoughStandbysStream(int wanted, boolean advised) {
+  void suggestsSynchronousReplicationOnlyWithEnoughStandbys(int wanted, boolean advised) {
     Answers servers =
         with(TestCluster.healthy(), "ANY " + wanted + " (alpha, beta, gamma)")
             .set("alpha", NAMES, "");
@@ -228,14 +228,14 @@ class CommitWaitsTest {
     "ROLE app (remote_write), ALTER ROLE app RESET synchronous_commit;",
     "SUBSCRIPTION feed,       ALTER SUBSCRIPTION feed SET (synchronous_commit = on);"
   })
-  void whoeverDoesNotWaitIsGivenTheStatementThatHasHimWait(String owner, String statement) {
+  void suggestsStatementForEachAsynchronousOwner(String owner, String statement) {
     Answers servers = new Answers(TestCluster.healthy().exempt(owner).writes("alpha", 1000));
 
     assertThat(only(servers, "does-not-wait").statement()).isEqualTo(statement);
   }
 
   @Test
-  void theAdviceNamesEachStandbyAsItStreamsOrDidLast() {
+  void suggestedSettingUsesLastKnownApplicationNames() {
     Answers servers =
         new Answers(TestCluster.healthy().reports("gamma", "db3").streams("gamma", 1000))
             .set("beta", NAMES, "")

@@ -16,7 +16,7 @@ class FollowerFindingsTest {
   private final Answers servers = new Answers(cluster);
 
   @Test
-  void whereSlotsMayNotBeMadeTheRightIsAdvised() {
+  void suggestsGrantWhenSlotsCannotBeCreated() {
     servers.lacks("keep-slots").set("beta", "primary_slot_name", "beta");
 
     assertThat(servers.found("slots-missing"))
@@ -25,7 +25,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void slotsOfBothKindsTakeRoomAndOneMoreIsAdvisedForEachNode() {
+  void suggestedSlotLimitCoversExistingSlotsAndAllNodes() {
     servers
         .set("beta", "primary_slot_name", "beta")
         .set("gamma", "max_replication_slots", "2")
@@ -46,7 +46,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void norDoesOneInMaintenance() {
+  void standbyInMaintenanceNeedsNoSlots() {
     cluster.maintenance("gamma");
     servers.lacks("keep-slots").set("beta", "primary_slot_name", "beta");
 
@@ -54,7 +54,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void aSlotOfAnotherNameIsOfNoUseToABackup() {
+  void backupSlotMustMatchByName() {
     servers
         .says("alpha", Kind.SLOT, "barman", "", "used")
         .says("beta", Kind.SLOT, "another", "", "")
@@ -64,7 +64,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void aLogicalSlotCountsOnlyUnderItsNameAndWhenItIsReady() {
+  void logicalSlotMustMatchByNameAndBeReady() {
     servers
         .says("alpha", Kind.LOGICAL_SLOT, "cdc", "shop", "")
         .says("beta", Kind.LOGICAL_SLOT, "cdc", "shop", "")
@@ -75,7 +75,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void onlyTheSlotsThatSubscribersWouldWaitForInVainAreNamed() {
+  void reportsOnlySlotsThatWouldBlockSubscribers() {
     servers
         .set("beta", "synchronized_standby_slots", "beta, gamma")
         .says("beta", Kind.SLOT, "gamma", "", "");
@@ -86,7 +86,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void aCommandThatEndsTheOnlyStandbyThatMayLeadIsAMatterOfTheCluster() {
+  void fatalCommandOnOnlyCandidateIsClusterWide() {
     cluster.neverPromote("gamma");
     servers.says("beta", Kind.FATAL_COMMAND, "restore_command", "", "");
 
@@ -95,13 +95,13 @@ class FollowerFindingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"alpha", "beta"})
-  void localesAreComparedOnlyWhereBothTellThem(String teller) {
+  void comparesCollationVersionsOnlyWhenBothAreKnown(String teller) {
     assertThat(servers.says(teller, Kind.LOCALES, "2.36", "", "").found()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"999, true", "1000, false", "'', false"})
-  void walIsGoneOnlyForAStandbyThatIsKnownToStandBeforeTheOldest(String position, boolean gone) {
+  void reportsMissingWalOnlyWhenStandbyIsBehindOldestSegment(String position, boolean gone) {
     servers
         .silent("beta", Kind.RECEIVER)
         .says("beta", Kind.POSITION, position, "", "")
@@ -111,7 +111,7 @@ class FollowerFindingsTest {
   }
 
   @Test
-  void aStandbyNeedsAPasswordOnlyForTheOthersThatMayLead() {
+  void requiresPasswordEntriesOnlyForPromotableNodes() {
     servers.says("gamma", Kind.PASSWORD_LINE, "alpha", "5432", "");
     assertThat(servers.found("no-password-line"))
         .singleElement()
@@ -124,7 +124,7 @@ class FollowerFindingsTest {
   /** A node's name is its host here. */
   @ParameterizedTest
   @ValueSource(strings = {"localhost", "127.0.0.1"})
-  void nobodyHasToStreamFromAnotherHostWhereNodesShareOne(String host) {
+  void singleHostClusterNeedsNoRemoteReplicationEntry(String host) {
     cluster.joined(host);
     servers.says("beta", Kind.STREAMS_TO_NOBODY, "", "", "");
 

@@ -16,7 +16,7 @@ class ReadinessDocumentTest {
   private static final Path DOCUMENT = Path.of("..", "..", "docs", "readiness.md");
 
   @Test
-  void theDocumentSaysWhatTheTableDoes() throws IOException {
+  void documentMatchesCheckTable() throws IOException {
     if (Boolean.getBoolean("docs.write")) {
       Files.writeString(DOCUMENT, document());
     }

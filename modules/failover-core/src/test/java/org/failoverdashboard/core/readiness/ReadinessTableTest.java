@@ -463,7 +463,7 @@ class ReadinessTableTest {
     "127.0.0.1, 10.0.1.2,      255.255.255.255, md5, false",
     "'',        10.0.1.2,      255.255.255.255, md5, false"
   })
-  void aStandbyIsRefusedWhereNoLineLetsItIn(
+  void reportsStandbyWithoutMatchingHbaEntry(
       String gamma, String address, String netmask, String method, boolean refused) {
     Answers servers =
         streamingFrom(new Answers(TestCluster.healthy()), gamma)
@@ -491,7 +491,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void nothingIsFoundWhereNothingIsWrong() {
+  void healthyClusterHasNoFindings() {
     assertThat(healthy().found()).isEmpty();
     assertThat(healthy().readiness().ready()).isTrue();
     assertThat(healthy().readiness().needsSomebody()).isFalse();
@@ -499,14 +499,14 @@ class ReadinessTableTest {
 
   /** Every row is tried above: one that looks at such a setting would fail there. */
   @Test
-  void aSettingThatNobodyAsksForIsNoEmptyOne() {
+  void readingUnqueriedSettingThrows() {
     Inspection server = healthy().acts().servers().getFirst();
 
     assertThatThrownBy(() -> server.setting("work_mem")).hasMessageContaining("work_mem is asked");
   }
 
   @Test
-  void aSlotSyncWorkerIsInNobodysWayWhereItMayBeEndedOrEndsByItself() {
+  void ignoresSlotSyncWorkerWithSuperuserOrFixedVersion() {
     Answers superuser = healthy().set("beta", "sync_replication_slots", "on");
     assertThat(superuser.found()).isEmpty();
 
@@ -523,12 +523,12 @@ class ReadinessTableTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void eachRowFindsWhatItIsFor(Case one) {
+  void eachCheckDetectsItsCondition(Case one) {
     assertThat(one.change().apply(healthy()).found()).containsExactlyInAnyOrder(one.found());
   }
 
   @Test
-  void noRowIsWithoutACase() {
+  void everyCheckHasATestCase() {
     assertThat(cases().map(Case::check).distinct())
         .containsExactlyInAnyOrderElementsOf(
             ReadinessTable.ROWS.stream().map(ReadinessCheck::id).toList());
@@ -537,7 +537,7 @@ class ReadinessTableTest {
   /** A placeholder that nobody fills would be shown to people; one is for them to write. */
   @ParameterizedTest
   @MethodSource("cases")
-  void sentencesAreWhole(Case one) {
+  void findingsAreCompleteSentences(Case one) {
     assertThat(one.change().apply(healthy()).readiness().findings())
         .allSatisfy(finding ->
             assertThat(
@@ -549,7 +549,7 @@ class ReadinessTableTest {
   /** What bars a standby is told after its name, among its fellows. */
   @ParameterizedTest
   @MethodSource("cases")
-  void whatForbidsBeginsWithTheNode(Case one) {
+  void blockingFindingsStartWithNodeName(Case one) {
     assertThat(one.change().apply(healthy()).readiness().findings())
         .filteredOn(it -> it.severity().forbidsFailover() || it.severity().forbidsSwitchover())
         .filteredOn(it -> it.node() != null)
@@ -558,7 +558,7 @@ class ReadinessTableTest {
 
   /** Names that let anybody confirm a commit prove no more than none. */
   @Test
-  void commitsThatWaitForAnyReceiverStopNoSilentPrimary() {
+  void wildcardQuorumCannotFenceUnresponsivePrimary() {
     TestCluster cluster =
         new TestCluster()
             .synchronous("*")
@@ -575,7 +575,7 @@ class ReadinessTableTest {
 
   /** What it has confirmed nobody can read: the other one alone proves nothing. */
   @Test
-  void aStandbyThatCannotBeCutLeavesNoProof() {
+  void undetachableStandbyPreventsLosslessProof() {
     Answers servers = healthy().set("beta", "allow_alter_system", "off");
     Readiness found = servers.readiness();
 
@@ -587,7 +587,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void whoeverCannotBeCutIsPromotedByNobody() {
+  void undetachableStandbyIsNeverPromoted() {
     assertThat(ReadinessTable.ROWS)
         .filteredOn(row -> Readiness.keepsFromCut(row.id()))
         .hasSizeGreaterThan(1)
@@ -595,7 +595,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void whereNoStandbyCanBeCutNobodyIsLeft() {
+  void reportsNoCandidateWhenNoStandbyCanBeDetached() {
     Answers servers =
         healthy()
             .says("beta", Kind.UNREADABLE_UPSTREAM, "cannot be read", "", "")
@@ -607,7 +607,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void aStandbyThatIsOnlyBarredLeavesTheOther() {
+  void staysReadyWhenOneOfTwoStandbysIsBlocked() {
     Readiness found =
         healthy()
             .set("alpha", "max_connections", "200")
@@ -620,7 +620,7 @@ class ReadinessTableTest {
 
   /** It is dead by then; whoever replaces it has to know that it cannot be fenced. */
   @Test
-  void aPrimaryThatRefusesUsForbidsTheSwitchoverAlone() {
+  void primaryRejectingConnectionsBlocksOnlySwitchover() {
     Readiness found = healthy().refuses("alpha", "28P01").readiness();
 
     assertThat(found.ready()).isTrue();
@@ -631,7 +631,7 @@ class ReadinessTableTest {
 
   /** Whoever is to switch automatic failover on has to see before what it would run into. */
   @Test
-  void whatElseForbidsAFailoverIsSaidWhileAnOperatorDecides() {
+  void reportsOtherBlockersWhileAutomaticFailoverIsOff() {
     Answers servers = new Answers(asynchronous().automaticFailover(false));
     List.of("alpha", "beta", "gamma")
         .forEach(node -> servers.set(node, "synchronous_standby_names", ""));
@@ -642,12 +642,12 @@ class ReadinessTableTest {
 
   /** Whoever does not check the name of a certificate streams from any host. */
   @Test
-  void aCertificateForAnotherHostMattersToThoseWhoCheckIt() {
+  void certificateHostMismatchMattersOnlyWithVerification() {
     assertThat(healthy().says("gamma", Kind.OTHER_HOST, "gamma", "", "").found()).isEmpty();
   }
 
   @Test
-  void theSlotsThatSubscribersMayWaitForStay() {
+  void suggestedSynchronizedSlotsKeepValidEntries() {
     assertThat(
             healthy()
                 .set("beta", "synchronized_standby_slots", "alpha, beta, gamma")
@@ -663,14 +663,14 @@ class ReadinessTableTest {
 
   /** A delayed standby is meant to be one. */
   @Test
-  void aDelayNeedsNobody() {
+  void delayedStandbyNeedsNoOperator() {
     assertThat(healthy().set("beta", "recovery_min_apply_delay", "60000").readiness())
         .satisfies(found -> assertThat(found.needsSomebody()).isFalse());
   }
 
   /** Resuming it would shut it down. */
   @Test
-  void aPauseByALowerLimitIsToldAsThat() {
+  void replayPausedByLowLimitIsReportedAsLowLimit() {
     assertThat(
             healthy()
                 .set("alpha", "max_connections", "200")
@@ -682,7 +682,7 @@ class ReadinessTableTest {
   }
 
   @Test
-  void severalFindingsOfOneKindAreOne() {
+  void mergesHitsOfOneCheckPerNode() {
     Finding found =
         healthy()
             .says("alpha", Kind.SUBSCRIPTION, "feed", "shop", "ALTER SUBSCRIPTION feed DISABLE")

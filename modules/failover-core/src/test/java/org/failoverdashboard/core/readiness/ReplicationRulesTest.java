@@ -19,7 +19,7 @@ class ReplicationRulesTest {
           .says("alpha", Kind.SENDER, "gamma", "streaming", "10.0.0.3");
 
   @Test
-  void aStandbyThatIsNeverPromotedMayRefuseEverybody() {
+  void ignoresHbaOfNonPromotableStandby() {
     servers
         .says("alpha", Kind.CLIENT, "10.0.1.1", "", "")
         .says("gamma", Kind.CLIENT_RULE, "all", "", "")
@@ -33,7 +33,7 @@ class ReplicationRulesTest {
 
   /** Those on the primary's own host would not come from there. */
   @Test
-  void aNextPrimaryThatRefusesAllClientsFromOtherHostsIsAMatterOfTheCluster() {
+  void candidateRejectingAllRemoteClientsIsClusterWide() {
     servers
         .says("alpha", Kind.CLIENT, "10.0.1.1", "", "")
         .says("alpha", Kind.CLIENT, "127.0.0.1", "", "")
@@ -44,7 +44,7 @@ class ReplicationRulesTest {
 
   /** Whom the name means only the server knows. */
   @Test
-  void aLineThatRejectsAHostByItsNameIsTakenToMeanAnother() {
+  void rejectEntryByHostNameIsAssumedNotToMatch() {
     servers
         .says("beta", Kind.REPLICATION_RULE, "db9.example", "", "")
         .says("beta", Kind.REPLICATION_RULE, "10.0.0.0", "255.0.0.0", "md5");
@@ -54,7 +54,7 @@ class ReplicationRulesTest {
 
   @ParameterizedTest
   @CsvSource({"5, ''", "7, ' and 2 more'"})
-  void ofManyClientsFiveAreNamed(int clients, String rest) {
+  void listsAtMostFiveClients(int clients, String rest) {
     servers.says("beta", Kind.CLIENT_RULE, "all", "", "");
     for (int client = 1; client <= clients; client++) {
       servers.says("alpha", Kind.CLIENT, "10.0.1." + client, "", "");

@@ -19,20 +19,20 @@ class WhoActsTest {
   private final Hold own = new Hold(OURS, cluster.id().value(), 0, cluster.term(), "two");
 
   @Test
-  void aHoldIsReadAsItWasWritten() {
+  void markerRoundTrips() {
     assertThat(Hold.parse(own.text())).contains(own);
     assertThat(Hold.parse("held by failover-dashboard 2, in words of a later release")).isEmpty();
   }
 
   @Test
-  void whereNobodyLeftAHoldOursIsLeft() {
+  void writesMarkerWhenNoneExists() {
     assertThat(servers.acts().notUs()).isFalse();
     assertThat(servers.acts().toLeave(cluster, "two")).contains(own);
   }
 
   /** As a trial does beside the installation that acts. */
   @Test
-  void whoOnlyWatchesLeavesNone() {
+  void monitoringAloneWritesNoMarker() {
     Cluster watched = TestCluster.healthy().automaticFailover(false).cluster();
 
     assertThat(servers.acts().toLeave(watched, "two")).isEmpty();
@@ -44,7 +44,7 @@ class WhoActsTest {
 
   /** Whoever held it before our order would take the cluster for his again. */
   @Test
-  void theNumberOfOurOrderOutlivesTheControlDatabase() {
+  void takeoverNumberSurvivesControlDatabaseLoss() {
     servers.holds("alpha", OURS, 2, cluster.term() - 1);
 
     assertThat(servers.acts().toLeave(cluster, "two"))
@@ -53,7 +53,7 @@ class WhoActsTest {
 
   /** Which observer of it leads is no matter. */
   @Test
-  void ourOwnIsWrittenAgainInALaterTermOnly() {
+  void rewritesOwnMarkerOnlyInLaterTerm() {
     servers.holds("alpha", OURS, 0, cluster.term());
 
     assertThat(servers.acts().toLeave(cluster, "two")).isEmpty();
@@ -62,7 +62,7 @@ class WhoActsTest {
   }
 
   @Test
-  void whoseHoldCountsIsKnown() {
+  void identifiesOwnerOfEffectiveMarker() {
     assertThat(servers.acts().heldHere()).isFalse();
     servers.holds("alpha", OURS, 0, 1);
     assertThat(servers.acts().heldHere()).isTrue();
@@ -72,7 +72,7 @@ class WhoActsTest {
 
   /** Nor on one of a switchover, by which the server has no writers for a moment. */
   @Test
-  void nothingIsTriedOnServersThatAreNotOursOrInUse() {
+  void skipsAlterSystemTestOnForeignOrBusyServers() {
     assertThat(servers.acts().atRest()).as("watched by us").isEmpty();
     servers.holds("alpha", OURS, 0, 1);
     assertThat(servers.acts().atRest()).hasSize(3);
@@ -87,7 +87,7 @@ class WhoActsTest {
   }
 
   @Test
-  void whatAnotherInstallationHoldsIsLeftAlone() {
+  void doesNotManageClusterOfAnotherInstallation() {
     servers.holds("beta", THEIRS, 0, 1);
 
     assertThat(servers.acts().notUs()).isTrue();
@@ -97,7 +97,7 @@ class WhoActsTest {
 
   /** An old primary that returns still says who held it before. */
   @Test
-  void theLaterOrderCounts() {
+  void laterTakeoverWins() {
     servers.holds("alpha", OURS, 1, 1).holds("beta", THEIRS, 0, 7);
     assertThat(servers.acts().notUs()).isFalse();
 
@@ -107,7 +107,7 @@ class WhoActsTest {
   }
 
   @Test
-  void anOrderToTakeItOverCountsBeforeItStandsThere() {
+  void takeoverAppliesBeforeMarkerIsWritten() {
     servers.holds("alpha", THEIRS, 0, 1).entitled(new Title(OURS, 1, true, false, false));
     assertThat(servers.acts().toLeave(cluster, "two")).isPresent();
     assertThat(servers.acts().notUs()).isTrue();
@@ -117,7 +117,7 @@ class WhoActsTest {
   }
 
   @Test
-  void noHoldIsLeftWhereSomebodyElseFailsOver() {
+  void writesNoMarkerUnderExternalManager() {
     servers.says("alpha", Kind.MANAGER, "Patroni", "its sessions are there", "patronictl");
 
     assertThat(servers.acts().toLeave(cluster, "two")).isEmpty();
@@ -125,7 +125,7 @@ class WhoActsTest {
 
   /** As in the middle of a restart that Patroni was ordered to make. */
   @Test
-  void whoeverActsOnServersHasNotLeftBecauseNoneAnswers() {
+  void keepsKnownOwnerWhenNoServerResponds() {
     servers.says("beta", Kind.MANAGER, "Patroni", "its sessions are there", "patronictl");
     Optional<WhoActs> before = Optional.of(servers.acts());
     Answers late = new Answers(TestCluster.healthy());
@@ -140,7 +140,7 @@ class WhoActsTest {
 
   /** The control database was restored, or lost its last second. */
   @Test
-  void theServersKnowWhoWasPublishedInATermThatIsLost() {
+  void recoversLostTermFromMarkers() {
     long lost = cluster.term() + 1;
     servers.holds("beta", OURS, 0, lost);
     assertThat(servers.acts().publishedLater(cluster)).as("a standby only copied it").isEmpty();
@@ -157,7 +157,7 @@ class WhoActsTest {
 
   /** Since the backup the primary moved twice. */
   @Test
-  void anOldPrimaryWasPublishedLaterThanTheRecordsKnowAndNotLast() {
+  void prefersLatestOfSeveralLostTerms() {
     servers.silent("beta", Kind.SERVER).says("beta", Kind.SERVER, "primary", "150000", "failover");
 
     servers.holds("beta", OURS, 0, cluster.term() + 1).holds("alpha", OURS, 0, cluster.term() + 2);
@@ -166,14 +166,14 @@ class WhoActsTest {
   }
 
   @Test
-  void theTermThatTheRecordsKnowIsNoLaterOne() {
+  void knownTermIsNotRecoveredAgain() {
     servers.holds("alpha", OURS, 0, cluster.term());
 
     assertThat(servers.acts().publishedLater(cluster)).isEmpty();
   }
 
   @Test
-  void termsOfAnotherInstallationOrAnotherClusterSayNothing() {
+  void ignoresTermsOfOtherInstallationsAndClusters() {
     long later = cluster.term() + 1;
     Hold ofAnotherCluster = new Hold(OURS, new UUID(0, 99), 0, later, "one");
     servers.holds("alpha", THEIRS, 0, later);
@@ -183,7 +183,7 @@ class WhoActsTest {
   }
 
   @Test
-  void nothingIsTriedOnAServerInMaintenance() {
+  void skipsAlterSystemTestDuringMaintenance() {
     servers.holds("alpha", OURS, 0, 1).cluster.maintenance("gamma");
 
     assertThat(servers.acts().atRest())
@@ -192,7 +192,7 @@ class WhoActsTest {
   }
 
   @Test
-  void whatASilentServerSaidBeforeIsSaidOfNoOther() {
+  void keepsCachedClaimsPerServer() {
     Optional<WhoActs> before = Optional.of(servers.holds("beta", THEIRS, 0, 1).acts());
 
     servers.refuses("alpha", "08006").refuses("beta", "08006").refuses("gamma", "08006");
@@ -207,7 +207,7 @@ class WhoActsTest {
    * By this text it is seen whether somebody wrote there since: also what cannot be read counts.
    */
   @Test
-  void allThatStandsOnANodeIsToldInOrder() {
+  void listsMarkersOfNodeSorted() {
     servers
         .says("alpha", Kind.HOLD, "second", "", "")
         .says("alpha", Kind.HOLD, "first", "", "")
@@ -219,7 +219,7 @@ class WhoActsTest {
   /** Only such a one is worth being asked again. */
   @ParameterizedTest
   @CsvSource({"08001, true", "08006, true", "28P01, false"})
-  void aServerThatRefusesUsHasAnswered(String sqlState, boolean unanswered) {
+  void rejectedConnectionCountsAsResponse(String sqlState, boolean unanswered) {
     assertThat(servers.refuses("beta", sqlState).acts().servers())
         .extracting(Inspection::unanswered)
         .containsExactly(false, unanswered, false);

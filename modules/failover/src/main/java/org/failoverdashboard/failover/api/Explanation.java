@@ -8,9 +8,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The predicted decision for one cluster in a failure scenario.
+ *
  * @param losesPrimary whether the scenario includes the primary
- * @param actsIn the delay before the automatic failover; null if it is immediate or needs an operator
- * @param writesWait a clause on why commits would block for lack of standbys; null if they would not
+ * @param actsIn the delay before the automatic failover; null if it is immediate or needs an
+ *     operator
+ * @param writesWait a clause on why commits would block for lack of standbys; null if they would
+ *     not
  */
 public record Explanation(
     Cluster cluster,
@@ -18,9 +21,7 @@ public record Explanation(
     Decision decision,
     @Nullable Duration actsIn,
     @Nullable String writesWait) {
-  /**
- * Returns whether the cluster fails over automatically, at once or after a delay.
- */
+  /** Returns whether the cluster fails over automatically, at once or after a delay. */
   public boolean failsOver() {
     return decision.outcome() == Outcome.FAIL_OVER || actsIn != null;
   }

@@ -5,16 +5,13 @@ import java.util.Optional;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Predicts failover decisions by applying the rules to a hypothetical failure. Reads only memory and changes nothing.
+ * Predicts failover decisions by applying the rules to a hypothetical failure. Reads only memory
+ * and changes nothing.
  */
 public interface Explanations {
-  /**
- * Predicts the decision if the primary failed now; empty if the cluster is not monitored yet.
- */
+  /** Predicts the decision if the primary failed now; empty if the cluster is not monitored yet. */
   Optional<Explanation> primaryLost(ClusterId cluster);
 
-  /**
- * Predicts the decision for each cluster with a node in the region, if the region failed now.
- */
+  /** Predicts the decision for each cluster with a node in the region, if the region failed now. */
   List<Explanation> regionLost(String region);
 }

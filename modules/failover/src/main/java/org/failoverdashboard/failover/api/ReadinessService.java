@@ -5,27 +5,20 @@ import java.util.Optional;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/**
- * Provides the results of the readiness checks.
- */
+/** Provides the results of the readiness checks. */
 public interface ReadinessService {
-  /**
- * Returns the cached result; empty before the first check.
- */
+  /** Returns the cached result; empty before the first check. */
   Optional<Readiness> of(ClusterId cluster);
 
   /**
- * Checks the servers now. Returns the cached result if it is very recent or a failover may be imminent.
- */
+   * Checks the servers now. Returns the cached result if it is very recent or a failover may be
+   * imminent.
+   */
   Optional<Readiness> now(ClusterId cluster) throws InterruptedException;
 
-  /**
- * Returns the latest result of every checked cluster.
- */
+  /** Returns the latest result of every checked cluster. */
   List<Readiness> all();
 
-  /**
- * Returns the ids of all checks.
- */
+  /** Returns the ids of all checks. */
   List<String> checks();
 }

@@ -17,9 +17,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/**
- * Predicts the decision for the failure of a primary or a region.
- */
+/** Predicts the decision for the failure of a primary or a region. */
 final class Explainer implements Explanations {
   private final ClusterWatches watches;
   private final Situation situation;
@@ -27,8 +25,8 @@ final class Explainer implements Explanations {
   private final Optional<String> controlRegion;
 
   /**
- * @param controlRegion the region of the control database, if configured
- */
+   * @param controlRegion the region of the control database, if configured
+   */
   Explainer(
       ClusterWatches watches,
       Situation situation,

@@ -14,9 +14,7 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 
-/**
- * Keeps the last ten minutes of samples in memory to fill charts when a page opens.
- */
+/** Keeps the last ten minutes of samples in memory to fill charts when a page opens. */
 @ApplicationScoped
 public class RecentSamples {
   /** Ten minutes. */

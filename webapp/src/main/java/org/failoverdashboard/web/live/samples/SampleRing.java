@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of one cluster's per-second samples, about 25 bytes per node and sample.
+ *
  * <p>Invariant: every node has a value or a gap for each stored time.
  */
 final class SampleRing {
@@ -124,9 +125,7 @@ final class SampleRing {
     return value == NONE ? null : value;
   }
 
-  /**
- * Rounds to microseconds.
- */
+  /** Rounds to microseconds. */
   private static @Nullable Double millis(float value) {
     return Float.isNaN(value) ? null : Math.round(value * 1_000.0) / 1_000.0;
   }

@@ -18,9 +18,7 @@ import org.failoverdashboard.web.live.samples.SampleRing.Samples;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for the recent samples that initialize live charts.
- */
+/** REST resource for the recent samples that initialize live charts. */
 @Path("clusters/{name}/samples")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
@@ -31,7 +29,8 @@ public class SamplesResource {
   @GET
   @Operation(
       summary = "Get per-second node samples for the last ten minutes",
-      description = "Samples are kept in the responding instance's memory and start when it starts.")
+      description =
+          "Samples are kept in the responding instance's memory and start when it starts.")
   @APIResponse(responseCode = "200", description = "Time series, oldest first")
   public Samples samples(
       @PathParam("name") String name,

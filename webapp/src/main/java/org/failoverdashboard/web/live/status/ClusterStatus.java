@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST and WebSocket representation of a cluster's state.
+ *
  * @param primary the published primary's name; null if unknown
  * @param tags sorted
  * @param since when the diagnosis last changed
@@ -39,12 +40,13 @@ public record ClusterStatus(
   public record Meaning(Diagnosis.Kind kind, String evidence) {}
 
   /**
- * A summary of the latest readiness checks; GET /clusters/{name}/readiness has the details.
- * @param now whether a primary failure would be handled automatically
- * @param needsSomebody whether a finding needs an operator
- * @param watchedOnly whether the cluster is only monitored
- * @param findings the number of findings
- */
+   * A summary of the latest readiness checks; GET /clusters/{name}/readiness has the details.
+   *
+   * @param now whether a primary failure would be handled automatically
+   * @param needsSomebody whether a finding needs an operator
+   * @param watchedOnly whether the cluster is only monitored
+   * @param findings the number of findings
+   */
   public record Ready(boolean now, boolean needsSomebody, boolean watchedOnly, int findings) {
     public static Ready of(Readiness found) {
       return new Ready(
@@ -80,13 +82,14 @@ public record ClusterStatus(
   }
 
   /**
- * The REST and WebSocket representation of a {@link NodeView}.
- * @param position an LSN such as {@code 16/B374D848}
- * @param sent the LSN sent to it; null unless it streams
- * @param written the LSN it has written; null unless it streams
- * @param simulated the simulated fault, such as {@code lag}; null if none
- * @param flushed the LSN it has flushed; null unless it streams
- */
+   * The REST and WebSocket representation of a {@link NodeView}.
+   *
+   * @param position an LSN such as {@code 16/B374D848}
+   * @param sent the LSN sent to it; null unless it streams
+   * @param written the LSN it has written; null unless it streams
+   * @param simulated the simulated fault, such as {@code lag}; null if none
+   * @param flushed the LSN it has flushed; null unless it streams
+   */
   public record NodeStatus(
       String id,
       String name,
@@ -136,9 +139,7 @@ public record ClusterStatus(
       return lsn == null ? null : lsn.toString();
     }
 
-    /**
- * Converts to milliseconds with microsecond precision.
- */
+    /** Converts to milliseconds with microsecond precision. */
     private static @Nullable Double millis(@Nullable Duration duration) {
       return duration == null ? null : duration.toNanos() / 1_000 / 1_000.0;
     }

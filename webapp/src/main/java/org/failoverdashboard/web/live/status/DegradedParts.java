@@ -19,9 +19,7 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.Picture.Degraded;
 
-/**
- * Tracks which Failover Dashboard components are unavailable or blocked.
- */
+/** Tracks which Failover Dashboard components are unavailable or blocked. */
 @ApplicationScoped
 public class DegradedParts {
   @Inject private ControlDatabase database;
@@ -52,7 +50,7 @@ public class DegradedParts {
           new Degraded(
               "redis",
               "Redis is unavailable. Monitoring and failover continue, but other"
-+ " instances cannot see this instance's live state."));
+                  + " instances cannot see this instance's live state."));
     }
     if (status.state() == ControlDatabase.State.READY) {
       capability
@@ -67,8 +65,8 @@ public class DegradedParts {
               "storm_brake",
               storm.sentence()
                   + ". Automatic failover is blocked for all clusters until an operator"
-+ " releases the circuit breaker or all clusters have been healthy for"
-+ " a while."));
+                  + " releases the circuit breaker or all clusters have been healthy for"
+                  + " a while."));
     }
     lost.look(recording.status().lost(), samples.status().lost(), time.now()).ifPresent(found::add);
     degraded = List.copyOf(found);
@@ -84,8 +82,8 @@ public class DegradedParts {
   }
 
   /**
- * Reports lost events and samples for an hour, so that users see the gap after an outage ends.
- */
+   * Reports lost events and samples for an hour, so that users see the gap after an outage ends.
+   */
   static final class HistoryGap {
     private static final Duration TOLD_FOR = Duration.ofHours(1);
 
@@ -94,9 +92,9 @@ public class DegradedParts {
     private Instant last = Instant.MIN;
 
     /**
- * @param eventsNow the number lost since startup
- * @return the notice, if any
- */
+     * @param eventsNow the number lost since startup
+     * @return the notice, if any
+     */
     synchronized Optional<Degraded> look(long eventsNow, long samplesNow, Instant now) {
       if (eventsNow > events || samplesNow > samples) {
         last = now;

@@ -20,7 +20,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.live.status.ObserverStatus.Sees;
 
 /**
- * Lists the instances and their views of each cluster. Combines cached data from the control database and Redis, and works if either is missing.
+ * Lists the instances and their views of each cluster. Combines cached data from the control
+ * database and Redis, and works if either is missing.
  */
 @ApplicationScoped
 public class ObserverRoster {

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST and WebSocket representation of a Failover Dashboard instance.
+ *
  * @param here whether it is the responding instance
  * @param leads whether it is the leader instance
  * @param lost whether it has not reported for ten seconds

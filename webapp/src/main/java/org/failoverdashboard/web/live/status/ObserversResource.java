@@ -12,9 +12,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.web.access.Caller;
 
-/**
- * REST resource that lists the Failover Dashboard instances.
- */
+/** REST resource that lists the Failover Dashboard instances. */
 @Path("observers")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")

@@ -19,7 +19,8 @@ import org.failoverdashboard.web.live.status.ClusterStatus.NodeStatus;
 import org.failoverdashboard.web.rest.Moments;
 
 /**
- * Reconstructs the dashboard state for a past time, in the same format as the live state. WAL positions are not recorded and are omitted.
+ * Reconstructs the dashboard state for a past time, in the same format as the live state. WAL
+ * positions are not recorded and are omitted.
  */
 @ApplicationScoped
 public class PastPictures {

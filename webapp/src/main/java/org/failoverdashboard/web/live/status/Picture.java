@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The complete dashboard state at one point in time.
+ *
  * @param observer this instance's name
  * @param observers all instances, this one first
  * @param incidents newest first
@@ -89,11 +90,13 @@ public record Picture(
   }
 
   /**
- * A paused cluster or a node in maintenance.
- * @param node null if the whole cluster is paused
- * @param by who requested it; null, like the following fields, if it came from an inventory document
- * @param until when it expires; null if it must be ended manually
- */
+   * A paused cluster or a node in maintenance.
+   *
+   * @param node null if the whole cluster is paused
+   * @param by who requested it; null, like the following fields, if it came from an inventory
+   *     document
+   * @param until when it expires; null if it must be ended manually
+   */
   public record HandsOffItem(
       String cluster,
       @Nullable String node,
@@ -127,9 +130,11 @@ public record Picture(
   }
 
   /**
- * A component that is unavailable or blocked.
- * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or {@code history}
- * @param reason the impact, for display
- */
+   * A component that is unavailable or blocked.
+   *
+   * @param part {@code control_database}, {@code redis}, {@code failover}, {@code storm_brake} or
+   *     {@code history}
+   * @param reason the impact, for display
+   */
   public record Degraded(String part, String reason) {}
 }

@@ -16,9 +16,7 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.live.status.Picture.HandsOffItem;
 
-/**
- * Builds the current dashboard state from memory.
- */
+/** Builds the current dashboard state from memory. */
 @ApplicationScoped
 public class Pictures {
   /** And all that have not ended. */
@@ -37,9 +35,7 @@ public class Pictures {
   @Inject private Simulations simulations;
   @Inject private ReadinessService readying;
 
-  /**
- * Returns the visible state. For restricted users, more events are scanned to fill the list.
- */
+  /** Returns the visible state. For restricted users, more events are scanned to fill the list. */
   public Picture now(Visible visible) {
     int events = EVENTS * (visible.everything() ? 1 : LOOK_THROUGH);
     return all(events).seenBy(visible).newest(INCIDENTS, EVENTS);
@@ -64,9 +60,7 @@ public class Pictures {
     return ClusterStatus.of(view, readying.of(view.id()).map(ClusterStatus.Ready::of).orElse(null));
   }
 
-  /**
- * Hides open incidents of deleted clusters, which are closed only minutes later.
- */
+  /** Hides open incidents of deleted clusters, which are closed only minutes later. */
   private boolean canEnd(Incident incident) {
     return incident.endedAt() != null || inventory.cluster(incident.cluster()).isPresent();
   }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST and WebSocket representation of a running simulation.
+ *
  * @param fault {@code lag}, {@code outage}, {@code silence}, {@code flapping} or {@code partition}
  * @param target {@code node:CLUSTER/NODE}, {@code link:CLUSTER/NODE/NODE} or {@code region:CODE}
  * @param lagMs null for other faults

@@ -20,9 +20,7 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST resource for the current or past dashboard state.
- */
+/** REST resource for the current or past dashboard state. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
@@ -43,8 +41,8 @@ public class StatusResource {
       summary = "Get the dashboard state, now or at a past time",
       description =
           "Returns the responding instance's view. A past state comes from history,"
-+ " using another instance's view where needed. It has lag and round-trip times"
-+ " from the nearest sample, and no WAL positions, simulations or instances.")
+              + " using another instance's view where needed. It has lag and round-trip times"
+              + " from the nearest sample, and no WAL positions, simulations or instances.")
   @APIResponse(responseCode = "200", description = "The dashboard state")
   public Picture everything(
       @Parameter(description = AS_OF) @QueryParam("as_of") @Nullable String asOf) {

@@ -23,15 +23,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Writes the ownership marker, with the installation and the term, on each primary.
- * <p>The marker is the role's own {@code application_name} setting in {@code template0}. Setting it needs no privilege (PostgreSQL manual, ALTER ROLE) and affects no session, because that database allows no connections. Every role can read it, and it survives replication, base backups and rewinds.
+ *
+ * <p>The marker is the role's own {@code application_name} setting in {@code template0}. Setting it
+ * needs no privilege (PostgreSQL manual, ALTER ROLE) and affects no session, because that database
+ * allows no connections. Every role can read it, and it survives replication, base backups and
+ * rewinds.
  */
 public final class Holds {
   private static final Logger LOG = System.getLogger(Holds.class.getName());
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
-  /**
- * Selects all markers.
- */
+  /** Selects all markers. */
   static final String ALL =
       """
       select substr(setting, 1 + length('application_name=')) as hold
@@ -40,9 +42,7 @@ public final class Holds {
       """
           .formatted(Hold.MARK);
 
-  /**
- * Serializes writers across roles.
- */
+  /** Serializes writers across roles. */
   private static final String ALONE =
       "select pg_advisory_xact_lock(hashtext('failover-dashboard'))";
 
@@ -66,10 +66,11 @@ public final class Holds {
   }
 
   /**
- * Reconciles the markers on the servers with the control database. Idempotent.
- * @param acts the latest inspection
- * @return false if a marker was written and the servers must be inspected again
- */
+   * Reconciles the markers on the servers with the control database. Idempotent.
+   *
+   * @param acts the latest inspection
+   * @return false if a marker was written and the servers must be inspected again
+   */
   public boolean tend(ClusterObserved seen, WhoActs acts) {
     Cluster cluster = seen.observations().cluster();
     if (!leadership.leading()) {
@@ -104,23 +105,27 @@ public final class Holds {
     }
   }
 
-  /**
- * Returns whether the marker may have changed, by this write or a concurrent one.
- */
+  /** Returns whether the marker may have changed, by this write or a concurrent one. */
   private boolean wrote(Node primary, String before, Hold hold) {
     try {
       connections.afresh(primary, ANSWER, connection -> write(connection, before, hold.text()));
       return true;
     } catch (SQLException notNow) {
-      LOG.log(Level.INFO, "Could not write the ownership marker on {0}: {1}", primary.name(), notNow.getMessage());
+      LOG.log(
+          Level.INFO,
+          "Could not write the ownership marker on {0}: {1}",
+          primary.name(),
+          notNow.getMessage());
       return false;
     }
   }
 
   /**
- * Writes as an ordinary client session, so that a switchover ends or awaits it before reading the final WAL position.
- * @return false if the markers changed meanwhile or the server no longer accepts writes
- */
+   * Writes as an ordinary client session, so that a switchover ends or awaits it before reading the
+   * final WAL position.
+   *
+   * @return false if the markers changed meanwhile or the server no longer accepts writes
+   */
   static boolean write(Connection connection, String before, String hold) throws SQLException {
     execute(connection, "set application_name = 'failover-dashboard: hold'");
     connection.setAutoCommit(false);

@@ -12,7 +12,9 @@ import org.failoverdashboard.failover.internal.servers.NodeSql;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 
 /**
- * Reads the hosts and ports in a standby's password file, if the role may read server files. Lines are {@code host:port:database:user:password} (PostgreSQL manual, 32.16 "The Password File"); the password never leaves the server.
+ * Reads the hosts and ports in a standby's password file, if the role may read server files. Lines
+ * are {@code host:port:database:user:password} (PostgreSQL manual, 32.16 "The Password File"); the
+ * password never leaves the server.
  */
 final class PasswordFile {
   private static final String FIELD = "((?:[^:\\\\]|\\\\.)*):";

@@ -24,7 +24,9 @@ import org.failoverdashboard.regions.api.postgres.RightQuestions;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 
 /**
- * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined by its {@link Kind}.
+ * The read-only SQL queries behind the readiness checks. Each returns three text columns, defined
+ * by its {@link Kind}.
+ *
  * <p>Version-dependent columns are read through JSON, so they are null where they do not exist.
  */
 final class ReadinessQuestions {
@@ -250,8 +252,9 @@ final class ReadinessQuestions {
           .formatted(SettingsFiles.PLACE, SettingsFiles.HOLDS_ALL_UP);
 
   /**
- * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local replication.
- */
+   * Debian keeps pg_hba.conf outside the data directory, and by default it allows only local
+   * replication.
+   */
   private static final String ACCESS_RULES =
       """
       select 'STREAMS_TO_NOBODY', '', '', '' where not exists (select from pg_hba_file_rules

@@ -48,44 +48,33 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs the readiness checks of every cluster periodically and caches the results.
- */
+/** Runs the readiness checks of every cluster periodically and caches the results. */
 public final class ReadinessWatch implements ReadinessService, Preflight {
-  /**
- * The interval between batches of clusters.
- */
+  /** The interval between batches of clusters. */
   public static final Duration TURN = Duration.ofMillis(500);
 
   private static final int TURNS = 60;
 
-  /**
- * Single-node clusters cannot fail over, so they are checked this many times less often.
- */
+  /** Single-node clusters cannot fail over, so they are checked this many times less often. */
   private static final int RARELY = 10;
 
-  /**
- * The most new or changed clusters added to one batch.
- */
+  /** The most new or changed clusters added to one batch. */
   private static final int NEWS = 5;
 
-  /**
- * The maximum age of a result used to validate an operation.
- */
+  /** The maximum age of a result used to validate an operation. */
   private static final Duration MOMENT = Duration.ofSeconds(3);
 
-  /**
- * The maximum age of ownership information when servers are changed.
- */
+  /** The maximum age of ownership information when servers are changed. */
   static final Duration SHORT_WHILE = Duration.ofMinutes(1);
 
   /**
- * The cached state of a cluster.
- * @param cluster its definition at the time of the check
- * @param away the nodes that were unavailable
- * @param whole whether it was healthy before and after the check
- * @param told the findings already recorded as events
- */
+   * The cached state of a cluster.
+   *
+   * @param cluster its definition at the time of the check
+   * @param away the nodes that were unavailable
+   * @param whole whether it was healthy before and after the check
+   * @param told the findings already recorded as events
+   */
   private record Known(
       Cluster cluster,
       Set<NodeId> away,
@@ -112,17 +101,15 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   private final Map<ClusterId, Known> known = new ConcurrentHashMap<>();
   private final Set<ClusterId> looking = ConcurrentHashMap.newKeySet();
 
-  /**
- * One lock per cluster, so that concurrent callers share one inspection.
- */
+  /** One lock per cluster, so that concurrent callers share one inspection. */
   private final Map<ClusterId, Lock> askers = new ConcurrentHashMap<>();
 
   /**
- * @param situation builds the snapshot for a decision
- * @param titles this installation's ownership record for each cluster
- * @param holds writes the ownership marker; false if the servers must be inspected again
- * @param listeners notified of every change
- */
+   * @param situation builds the snapshot for a decision
+   * @param titles this installation's ownership record for each cluster
+   * @param holds writes the ownership marker; false if the servers must be inspected again
+   * @param listeners notified of every change
+   */
   public ReadinessWatch(
       NodeConnections connections,
       ClusterWatches watches,
@@ -166,9 +153,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return ReadinessTable.ids();
   }
 
-  /**
- * Starts the checks of the next batch and of new or changed clusters, without waiting.
- */
+  /** Starts the checks of the next batch and of new or changed clusters, without waiting. */
   public void tend() {
     List<ClusterObserved> all = watches.all();
     known.keySet().retainAll(all.stream().map(ReadinessWatch::id).toList());
@@ -189,9 +174,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return !looking.contains(id(seen)) && isSeen(seen) && !isActedOn(seen) && isOutdated(seen);
   }
 
-  /**
- * Returns whether the cluster has changed since its last check.
- */
+  /** Returns whether the cluster has changed since its last check. */
   private boolean isOutdated(ClusterObserved seen) {
     Known before = known.get(id(seen));
     return before == null
@@ -205,16 +188,12 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return seen.diagnosis().kind() == Diagnosis.Kind.HEALTHY;
   }
 
-  /**
- * The rules would reject a node that has not been probed yet.
- */
+  /** The rules would reject a node that has not been probed yet. */
   private static boolean isSeen(ClusterObserved seen) {
     return seen.observations().nodes().stream().allMatch(node -> node.latest() != null);
   }
 
-  /**
- * Inspections must not delay an imminent failover.
- */
+  /** Inspections must not delay an imminent failover. */
   private static boolean isActedOn(ClusterObserved seen) {
     Diagnosis.Kind kind = seen.diagnosis().kind();
     return kind.lost() || kind == Diagnosis.Kind.UNKNOWN;
@@ -250,8 +229,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
- * Tests ALTER SYSTEM while the cluster is idle, and returns whether the result changed. Runs after the checks, so that no operation waits for it.
- */
+   * Tests ALTER SYSTEM while the cluster is idle, and returns whether the result changed. Runs
+   * after the checks, so that no operation waits for it.
+   */
   private boolean findsOtherSettings(ClusterObserved looked) {
     ClusterObserved seen = watches.cluster(id(looked)).orElse(looked);
     boolean calm =
@@ -267,16 +247,12 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return patroni.decides(cluster) ? last.asWatchedOnly() : last;
   }
 
-  /**
- * Returns the last known ownership; empty before the first check.
- */
+  /** Returns the last known ownership; empty before the first check. */
   Optional<WhoActs> whoActs(ClusterId cluster) {
     return Optional.ofNullable(known.get(cluster)).map(Known::acts);
   }
 
-  /**
- * Drops the cached result, so that the cluster is checked again soon.
- */
+  /** Drops the cached result, so that the cluster is checked again soon. */
   @Override
   public void forget(ClusterId cluster) {
     known.remove(cluster);
@@ -312,12 +288,11 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
         : look(seen, node -> inspector.inspectQuickly(node, seen));
   }
 
-  /**
- * A newly configured Patroni takes effect before the next check.
- */
+  /** A newly configured Patroni takes effect before the next check. */
   private Readiness ofDeclared(ClusterObserved seen) {
     List<Inspection> servers = whoActs(id(seen)).map(WhoActs::servers).orElse(List.of());
-    PatroniCluster unasked = PatroniCluster.silent("it was just configured and has not been contacted yet");
+    PatroniCluster unasked =
+        PatroniCluster.silent("it was just configured and has not been contacted yet");
     WhoActs acts = new WhoActs(servers, titles.apply(id(seen)), unasked);
     return ReadinessTable.of(situation.apply(seen), equipment, acts, time.now());
   }
@@ -348,8 +323,8 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
- * @param entitling adjusts the ownership record for an operation that is about to start
- */
+   * @param entitling adjusts the ownership record for an operation that is about to start
+   */
   private Readiness look(
       ClusterObserved seen, Function<Node, Inspection> inspecting, UnaryOperator<Title> entitling)
       throws InterruptedException {
@@ -378,8 +353,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   }
 
   /**
- * Records a change only after two consecutive checks agree, to ignore short-lived sessions. The initial findings are not recorded.
- */
+   * Records a change only after two consecutive checks agree, to ignore short-lived sessions. The
+   * initial findings are not recorded.
+   */
   private Known after(ClusterObserved seen, WhoActs acts, @Nullable Known before, Readiness now) {
     Cluster cluster = seen.observations().cluster();
     boolean whole = isWhole(seen) && isWhole(watches.cluster(id(seen)).orElse(seen));
@@ -408,9 +384,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
     return findings.stream().anyMatch(one::sameAs);
   }
 
-  /**
- * Only the leader instance records the event, to avoid duplicates.
- */
+  /** Only the leader instance records the event, to avoid duplicates. */
   private void tell(Cluster cluster, Readiness now, List<Finding> began, List<Finding> ended) {
     if (!leadership.leading()) {
       return;

@@ -17,7 +17,8 @@ import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes over a cluster from another installation. The takeover is stored first, so that it works without a writable server; the leader instance then writes the marker.
+ * Takes over a cluster from another installation. The takeover is stored first, so that it works
+ * without a writable server; the leader instance then writes the marker.
  */
 public record RecordedTakeOvers(ReadinessWatch readiness, Titles titles, EventEmitter emitter)
     implements TakeOvers {

@@ -21,7 +21,10 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ssl.PGjdbcHostnameVerifier;
 
 /**
- * The expiry and host name match of a server's TLS certificate. The driver does not expose the certificate, so it is read in a separate handshake (PostgreSQL manual, 55.2.10 "SSL Session Encryption"). No credentials are sent, so it need not be trusted.
+ * The expiry and host name match of a server's TLS certificate. The driver does not expose the
+ * certificate, so it is read in a separate handshake (PostgreSQL manual, 55.2.10 "SSL Session
+ * Encryption"). No credentials are sent, so it need not be trusted.
+ *
  * @param end the expiry time
  * @param named whether it is valid for the node's replication host
  */

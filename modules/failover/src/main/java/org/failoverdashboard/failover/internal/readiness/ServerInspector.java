@@ -22,17 +22,13 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Collects the facts for the readiness checks from one server, with timeouts.
- */
+/** Collects the facts for the readiness checks from one server, with timeouts. */
 final class ServerInspector {
   private static final Duration ONE_HOUR = Duration.ofHours(1);
   private static final Duration ENDS_SOON = Duration.ofDays(30);
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
-  /**
- * The timeout while a failover or switchover may be waiting.
- */
+  /** The timeout while a failover or switchover may be waiting. */
   private static final Duration QUICK_ANSWER = Duration.ofMillis(500);
 
   /** What certificate a server showed, and when it was asked. */
@@ -55,8 +51,8 @@ final class ServerInspector {
   }
 
   /**
- * Inspects a node. Retries once if it responds to monitoring; otherwise uses the short timeout.
- */
+   * Inspects a node. Retries once if it responds to monitoring; otherwise uses the short timeout.
+   */
   Inspection inspect(Node node, ClusterObserved seen) {
     if (isAway(node, seen)) {
       return inspect(node, QUICK_ANSWER);
@@ -65,9 +61,7 @@ final class ServerInspector {
     return found.unanswered() && !isAway(node, seen) ? inspect(node, ANSWER) : found;
   }
 
-  /**
- * Inspects with the short timeout, and skips a node that is known to have failed.
- */
+  /** Inspects with the short timeout, and skips a node that is known to have failed. */
   Inspection inspectQuickly(Node node, ClusterObserved seen) {
     return seen.observations()
         .node(node.id())
@@ -76,9 +70,7 @@ final class ServerInspector {
         .orElseGet(() -> inspect(node, QUICK_ANSWER));
   }
 
-  /**
- * Tests ALTER SYSTEM on these servers; returns whether any result changed.
- */
+  /** Tests ALTER SYSTEM on these servers; returns whether any result changed. */
   boolean trySettings(List<Inspection> servers) {
     boolean changed = false;
     for (Inspection server : servers) {
@@ -87,9 +79,7 @@ final class ServerInspector {
     return changed;
   }
 
-  /**
- * Returns the nodes that do not respond to monitoring.
- */
+  /** Returns the nodes that do not respond to monitoring. */
   static Set<NodeId> away(ClusterObserved seen) {
     return seen.observations().nodes().stream()
         .filter(node -> node.current().isEmpty())
@@ -97,9 +87,7 @@ final class ServerInspector {
         .collect(Collectors.toSet());
   }
 
-  /**
- * Uses the latest state, because the node may have failed during the inspection.
- */
+  /** Uses the latest state, because the node may have failed during the inspection. */
   private boolean isAway(Node node, ClusterObserved seen) {
     return away(watches.cluster(seen.observations().cluster().id()).orElse(seen))
         .contains(node.id());

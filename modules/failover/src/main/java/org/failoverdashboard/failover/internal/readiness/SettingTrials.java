@@ -22,7 +22,9 @@ import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is replaced by a rename, so it must be writable and not a separate mount (PostgreSQL's guc.c, {@code AlterSystemSetConfigFile}). The test rewrites one setting unchanged and reloads nothing.
+ * Tests whether {@code ALTER SYSTEM} works on a server. The privilege is not enough: the file is
+ * replaced by a rename, so it must be writable and not a separate mount (PostgreSQL's guc.c, {@code
+ * AlterSystemSetConfigFile}). The test rewrites one setting unchanged and reloads nothing.
  */
 final class SettingTrials {
   private static final Logger LOG = System.getLogger(SettingTrials.class.getName());
@@ -31,8 +33,9 @@ final class SettingTrials {
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
   /**
- * Builds the test statement for a setting that only a failover changes. Empty while an earlier test is running: on a hung disk, retries would use up all connections.
- */
+   * Builds the test statement for a setting that only a failover changes. Empty while an earlier
+   * test is running: on a hung disk, retries would use up all connections.
+   */
   private static final String AS_IT_STANDS =
       """
       select case when exists (select from pg_stat_activity where pid <> pg_backend_pid()
@@ -106,7 +109,8 @@ final class SettingTrials {
   private static List<Fact> tried(Connection connection) throws SQLException {
     String statement = text(connection, AS_IT_STANDS);
     if (statement.isEmpty()) {
-      throw new SQLException("the configuration files cannot be read, or an earlier ALTER SYSTEM is still running");
+      throw new SQLException(
+          "the configuration files cannot be read, or an earlier ALTER SYSTEM is still running");
     }
     try {
       execute(connection, statement);

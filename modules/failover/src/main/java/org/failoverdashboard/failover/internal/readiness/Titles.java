@@ -19,15 +19,14 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Stores and caches the installation id and its cluster ownership records.
- */
+/** Stores and caches the installation id and its cluster ownership records. */
 public final class Titles {
   private static final Logger LOG = System.getLogger(Titles.class.getName());
 
   /**
- * The wait after a takeover. The previous owner may use a marker up to a minute old, and may be in the middle of an operation.
- */
+   * The wait after a takeover. The previous owner may use a marker up to a minute old, and may be
+   * in the middle of an operation.
+   */
   static final Duration FRESH = ReadinessWatch.SHORT_WHILE.plusSeconds(30);
 
   private static final String READ =
@@ -57,9 +56,7 @@ public final class Titles {
             ordered_at = clock_timestamp()
       """;
 
-  /**
- * Until the control database responds, every marker counts as another installation's.
- */
+  /** Until the control database responds, every marker counts as another installation's. */
   private static final UUID UNKNOWN = new UUID(0, 0);
 
   private record Known(UUID installation, Map<ClusterId, Title> clusters) {}
@@ -100,9 +97,7 @@ public final class Titles {
     }
   }
 
-  /**
- * Loads the installation id if needed; returns false while it is unavailable.
- */
+  /** Loads the installation id if needed; returns false while it is unavailable. */
   public boolean known() {
     if (!known.installation().equals(UNKNOWN)) {
       return true;
@@ -122,9 +117,7 @@ public final class Titles {
     return now.clusters().getOrDefault(cluster, Title.of(now.installation()));
   }
 
-  /**
- * Stores a takeover together with its event.
- */
+  /** Stores a takeover together with its event. */
   public void take(ClusterId cluster, int taken, DomainEvent told) throws SQLException {
     ControlSql.transaction(
         database,

@@ -19,7 +19,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Finds databases with unlogged tables, which are not replicated. This needs one connection per database, so it runs hourly in the background.
+ * Finds databases with unlogged tables, which are not replicated. This needs one connection per
+ * database, so it runs hourly in the background.
  */
 final class UnloggedTables {
   private static final Logger LOG = System.getLogger(UnloggedTables.class.getName());
@@ -81,9 +82,7 @@ final class UnloggedTables {
     return List.copyOf(found);
   }
 
-  /**
- * pg_hba.conf may allow access to only some databases.
- */
+  /** pg_hba.conf may allow access to only some databases. */
   private String count(String database, Node primary) {
     try {
       return connections.in(database, primary, ANSWER, it -> text(it, COUNT));

@@ -63,7 +63,7 @@ final class HoldsIT {
   }
 
   @Test
-  void aHoldReachesTheStandbysAndIsWrittenOverKnowinglyOnly() throws Exception {
+  void markerReplicatesAndRejectsStaleOverwrite() throws Exception {
     assertThat(write("actor", "", OURS)).isTrue();
     assertThat(holds(primary)).containsExactly(OURS);
     await(() -> !holds(standby).isEmpty());
@@ -75,7 +75,7 @@ final class HoldsIT {
   }
 
   @Test
-  void nothingIsWrittenOnAFencedServer() throws Exception {
+  void writesNoMarkerOnFencedServer() throws Exception {
     String names = ask(primary, "show synchronous_standby_names").replace("'", "''");
     String fence = "\"failover-dashboard: nobody, fenced\"";
     execute(
@@ -95,7 +95,7 @@ final class HoldsIT {
 
   /** Each by what it leaves on its servers. */
   @Test
-  void otherManagersAreRecognised() throws Exception {
+  void detectsOtherFailoverManagers() throws Exception {
     assertThat(managers()).isEmpty();
     try (Connection patroni = primary.server().connect("postgres");
         Statement statement = patroni.createStatement()) {

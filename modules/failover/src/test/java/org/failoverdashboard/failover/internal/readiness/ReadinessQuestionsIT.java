@@ -84,7 +84,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void aPrimaryTellsWhatASwitchoverWouldMeet() throws SQLException {
+  void reportsSwitchoverBlockersOnPrimary() throws SQLException {
     try (Connection superuser = primary.server().connect("postgres")) {
       Inspection found = inspect(primary, "actor", "a");
 
@@ -107,7 +107,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void aStandbyTellsWhereItStreamsFrom() throws SQLException {
+  void reportsUpstreamOfStandby() throws SQLException {
     Inspection found = inspect(standby, "actor", "a");
 
     assertThat(facts(found, Kind.SERVER)).extracting(Fact::name).containsExactly("standby");
@@ -118,7 +118,7 @@ final class ReadinessQuestionsIT {
 
   /** PostgreSQL shows them without quotes. */
   @Test
-  void aStandbyMayStreamUnderANameWithBlanks() throws SQLException {
+  void readsApplicationNameWithSpaces() throws SQLException {
     String upstream = ask(standby, "select current_setting('primary_conninfo')");
     try {
       streamBy(upstream + " application_name='DC1 db 2'", "DC1 db 2");
@@ -143,7 +143,7 @@ final class ReadinessQuestionsIT {
   /** A superuser's report keeps the standby from replaying that a table is gone. */
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void aStandbyTellsForWhomItsReplayWaits(String tracked) throws SQLException {
+  void reportsWhatBlocksReplay(String tracked) throws SQLException {
     execute(primary, "create table reported ()");
     awaitAnswer(standby, "select count(*) from pg_class where relname = 'reported'", "1");
     try (Connection report = standby.server().connect("postgres")) {
@@ -164,7 +164,7 @@ final class ReadinessQuestionsIT {
 
   /** Its startup process waits for nothing then, and PostgreSQL shows no wait event. */
   @Test
-  void aStandbyThatIsBusyReplayingWaitsForNobody() throws Exception {
+  void busyReplayIsNotReportedAsBlocked() throws Exception {
     execute(primary, "create table busy (id bigint)");
     try (Connection report = standby.server().connect("postgres")) {
       report.setAutoCommit(false);
@@ -211,7 +211,7 @@ final class ReadinessQuestionsIT {
 
   /** It starts no more, and until then no reload has any effect. */
   @Test
-  void aMistakeInItsSettingsIsTold() throws Exception {
+  void reportsConfigurationFileError() throws Exception {
     Path file = standby.server().dataDirectory().resolve("postgresql.conf");
     String before = Files.readString(file);
     for (String mistake : List.of("max_conections = 100", "work_mem = 4MB 5MB")) {
@@ -234,7 +234,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void whoMayStreamFromAStandbyIsTold() throws Exception {
+  void reportsReplicationHbaEntries() throws Exception {
     assertThat(facts(inspect(standby, "actor", "a"), Kind.STREAMS_TO_NOBODY)).hasSize(1);
 
     Path rules = standby.server().dataDirectory().resolve("pg_hba.conf");
@@ -257,7 +257,7 @@ final class ReadinessQuestionsIT {
 
   /** Another library stands in for the extension: only its name is asked for. */
   @Test
-  void aSlotThatTheExtensionKeepsIsReadyOnAStandby() throws Exception {
+  void slotSyncedByExtensionIsReady() throws Exception {
     Path libraries =
         Path.of(ask(primary, "select setting from pg_config where name = 'PKGLIBDIR'"));
     Path extension = directory.resolve("pg_failover_slots");
@@ -291,7 +291,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void whatTheCommandLineFixesIsTold() throws Exception {
+  void reportsCommandLineSettings() throws Exception {
     String upstream = ask(standby, "show primary_conninfo");
     restart(
         "synchronous_standby_names=x",
@@ -312,7 +312,7 @@ final class ReadinessQuestionsIT {
 
   /** PostgreSQL ends with a command that ends so (its xlogarchive.c). */
   @Test
-  void aCommandThatMayEndAStandbyIsTold() throws Exception {
+  void reportsPotentiallyFatalRecoveryCommand() throws Exception {
     assertThat(fatal("ssh archive cat wal/%f > %p")).containsExactly("restore_command");
     assertThat(fatal("exit 255")).containsExactly("restore_command");
     assertThat(fatal("ssh archive cat wal/%f > %p || false")).isEmpty();
@@ -341,7 +341,7 @@ final class ReadinessQuestionsIT {
 
   /** As a restore to a point in time leaves it; the remedy is the one of the table. */
   @Test
-  void aRecoveryTargetIsToldUntilItIsTakenAway() throws Exception {
+  void reportsRecoveryTargetUntilCleared() throws Exception {
     execute(standby, "alter system set recovery_target_time = '2100-01-01 00:00:00+00'");
     restart();
     assertThat(target()).startsWith("2100-01-01");
@@ -371,7 +371,7 @@ final class ReadinessQuestionsIT {
 
   /** A standby lets nobody drop what it copied: that goes with the primary's. */
   @Test
-  void aLostSlotIsToldWhereItCanBeDropped() throws Exception {
+  void reportsInvalidatedSlotWhereItCanBeDropped() throws Exception {
     String upstream = ask(standby, "show primary_conninfo");
     execute(
         primary,
@@ -423,7 +423,7 @@ final class ReadinessQuestionsIT {
   /** As pg_basebackup names it, and as libpq finds it in the home of the server's user. */
   @ParameterizedTest
   @ValueSource(strings = {"passfile='%s/.pgpass'", ""})
-  void aPasswordFileTellsForWhomItIs(String named) throws SQLException, IOException {
+  void reportsPasswordFileHosts(String named) throws SQLException, IOException {
     Files.writeString(
         directory.resolve(".pgpass"),
         """
@@ -450,7 +450,7 @@ final class ReadinessQuestionsIT {
 
   /** It tells from where on it kept WAL, and keeps none. */
   @Test
-  void aForgottenSlotThatWasInvalidatedKeepsNoWal() throws Exception {
+  void invalidatedSlotRetainsNoWal() throws Exception {
     String slot = " from pg_replication_slots where slot_name = 'forgotten'";
     execute(
         primary,
@@ -477,7 +477,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void aPrimaryWhoseConnectionsAreAllInUseIsReached() throws Exception {
+  void inspectsPrimaryWithAllConnectionsInUse() throws Exception {
     List<Connection> clients = new ArrayList<>();
     try (LabServers.Connections strangers = new LabServers.Connections("stranger", "s")) {
       assertThatThrownBy(() -> takeAll(strangers, clients)).hasMessageContaining("reserved");
@@ -502,7 +502,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void aPasswordThatEndsSoonIsTold() throws SQLException {
+  void reportsExpiringPassword() throws SQLException {
     String until =
         "do $$ begin execute format('alter role actor valid until %L', now() + interval '9 days');"
             + " end $$";
@@ -516,7 +516,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void whoMayOnlyWatchIsAnsweredToo() throws SQLException {
+  void inspectionWorksWithMonitoringRole() throws SQLException {
     assertThat(inspect(primary, "watcher", "w").rights())
         .filteredOn(NodeRight::given)
         .extracting(NodeRight::right)
@@ -529,7 +529,7 @@ final class ReadinessQuestionsIT {
   }
 
   @Test
-  void noRightToChangeASettingCountsWhereAlterSystemIsOff() throws Exception {
+  void settingPrivilegesDoNotCountWhenAlterSystemIsOff() throws Exception {
     Path file = standby.server().dataDirectory().resolve("postgresql.conf");
     String before = Files.readString(file);
     try {

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Nobody listens at the addresses; each sign-in is refused as the test says. */
+/** No servers run; each test defines how connections fail. */
 class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   private final List<String> asked = new ArrayList<>();
   private final Map<String, Duration> patience = new HashMap<>();
@@ -79,7 +79,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
           this);
 
   @Test
-  void aNewClusterIsLookedAtAtOnceAndOneThatStaysInItsTurn() {
+  void checksNewClusterAtOnceThenPeriodically() {
     watch.tend();
     assertThat(asked).containsExactlyInAnyOrder("alpha", "beta");
 
@@ -90,7 +90,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void aClusterIsJudgedOnceEveryNodeWasSeen() {
+  void waitsUntilEveryNodeWasProbed() {
     unseen.add("beta");
     watch.tend();
     assertThat(asked).isEmpty();
@@ -101,7 +101,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void aChangedClusterIsLookedAtAtOnce() {
+  void rechecksChangedClusterAtOnce() {
     watch.tend();
     nodes = List.of(node("alpha", 1), node("gamma", 3));
     watch.tend();
@@ -110,7 +110,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void aClusterIsLookedAtAtOnceWhenAServerIsBack() {
+  void rechecksWhenServerReturns() {
     answering.add("alpha");
     watch.tend();
     asked.clear();
@@ -123,7 +123,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void anOrderIsNotJudgedByTheMomentBeforeAServerWasBack() throws InterruptedException {
+  void operationIgnoresResultFromBeforeServerReturned() throws InterruptedException {
     answering.add("alpha");
     watch.tend();
     asked.clear();
@@ -136,7 +136,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
 
   /** Every server answers all along, also in a switchover that is undone. */
   @Test
-  void aClusterIsLookedAtAtOnceWhenItIsWholeAgain() {
+  void rechecksWhenClusterBecomesHealthy() {
     answering.addAll(List.of("alpha", "beta"));
     diagnosed = Kind.NO_PRIMARY;
     watch.tend();
@@ -152,7 +152,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void whoAnswersTheMonitoringIsAskedTwice() {
+  void retriesServerThatRespondsToMonitoring() {
     answering.add("beta");
     watch.tend();
 
@@ -164,7 +164,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void whoIsAboutToReplaceAPrimaryIsNotHeldUp() {
+  void skipsChecksWhilePrimaryIsLost() {
     diagnosed = Kind.PRIMARY_SUSPECTED;
 
     watch.tend();
@@ -173,7 +173,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void anOrderIsJudgedByAMomentAgoOrAnew() throws InterruptedException {
+  void operationUsesRecentResultOrRechecks() throws InterruptedException {
     watch.now(seen());
     watch.now(seen());
     assertThat(asked).hasSize(2);
@@ -188,7 +188,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void soIsWhatAnOrderWouldLeadTo() throws InterruptedException {
+  void dryRunUsesRecentResultOrRechecks() throws InterruptedException {
     watch.now(seen());
     nanos += Duration.ofSeconds(4).toNanos();
     wrongPasswords.add("alpha");
@@ -212,8 +212,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
   }
 
   @Test
-  void whoeverMendedSomethingIsAnsweredAnewUnlessThatWouldHoldUpAFailover()
-      throws InterruptedException {
+  void rechecksOnDemandUnlessFailoverIsImminent() throws InterruptedException {
     ClusterId cluster = new ClusterId(new UUID(1, 1));
     watch.now(cluster);
     nanos += Duration.ofSeconds(4).toNanos();
@@ -228,7 +227,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
 
   /** Somebody else may act on them. Whoever failed to answer is not waited for. */
   @Test
-  void beforeAServerIsTouchedItIsLookedAtUnlessThatWasAShortWhileAgo() throws InterruptedException {
+  void rechecksStaleOwnershipBeforeChangingServers() throws InterruptedException {
     diagnosed = Kind.PRIMARY_DEAD;
     unseen.add("beta");
 
@@ -243,7 +242,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
 
   /** Patroni may restart the primary at once. */
   @Test
-  void aClusterIsLeftToPatroniFromTheMomentItIsDeclared() throws InterruptedException {
+  void defersToPatroniAsSoonAsConfigured() throws InterruptedException {
     watch.now(seen());
     asked.clear();
     declared = true;
@@ -275,7 +274,7 @@ class ReadinessWatchTest implements NodeConnections, Lookout, Time {
 
   /** What is there for a moment is no news; what stays is told once, and so is its end. */
   @Test
-  void historyHearsOfWhatTwoLooksFound() throws InterruptedException {
+  void recordsFindingAfterTwoConsecutiveChecks() throws InterruptedException {
     look();
     wrongPasswords.add("beta");
     look();

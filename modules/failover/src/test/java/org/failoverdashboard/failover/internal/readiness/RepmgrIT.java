@@ -40,7 +40,7 @@ class RepmgrIT {
 
   /** Its manual gives it a database of its name, and lets people take another. */
   @Test
-  void itIsRecognisedWhateverItsDatabaseIsCalled() throws Exception {
+  void detectsRepmgrWithAnyDatabaseName() throws Exception {
     assumeTrue(
         Files.exists(SERVER.resolve("lib/repmgr.so")), "apt-get install postgresql-15-repmgr");
     PostgresSettings settings =

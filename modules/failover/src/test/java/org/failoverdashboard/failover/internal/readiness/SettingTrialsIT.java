@@ -101,7 +101,7 @@ final class SettingTrialsIT implements Lookout, Time {
   }
 
   @Test
-  void aStandbyThatCannotWriteItsSettingsIsNamed() throws Exception {
+  void reportsStandbyThatCannotWriteSettings() throws Exception {
     Object untouched = file(standby);
     look();
     assertThat(file(standby)).as("only watched").isEqualTo(untouched);
@@ -132,7 +132,7 @@ final class SettingTrialsIT implements Lookout, Time {
 
   /** PostgreSQL shows nothing then of what ALTER SYSTEM wrote. */
   @Test
-  void whatStandsThereStaysWhileTheFilesCannotBeRead() throws Exception {
+  void keepsSettingWhileFilesAreUnreadable() throws Exception {
     execute(standby, "alter system set primary_slot_name = 'mine'");
     hold();
     String entries = ask(standby, ENTRIES);
@@ -148,7 +148,7 @@ final class SettingTrialsIT implements Lookout, Time {
 
   /** The disk does not take what ALTER SYSTEM writes: here a pipe that is full and nobody reads. */
   @Test
-  void onADiskThatHangsAtMostOneSessionStays() throws Exception {
+  void hungDiskLeavesAtMostOneSession() throws Exception {
     Path file = settings(standby);
     Files.writeString(file, "search_path = '" + "x".repeat(100_000) + "'\n");
     Path pipe = file.resolveSibling("postgresql.auto.conf.tmp");
