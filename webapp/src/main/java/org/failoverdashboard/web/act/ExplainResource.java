@@ -19,12 +19,15 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
-import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.Observers;
+import org.failoverdashboard.failover.api.PartsThere;
+import org.failoverdashboard.failover.api.RegionLoss;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.moves.Estimate;
+import org.failoverdashboard.history.api.moves.MovePreview;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.access.SeenRegions;
@@ -137,44 +140,6 @@ public class ExplainResource {
             .sorted(Comparator.comparing(ExplanationItem::cluster))
             .toList(),
         PartsThere.of(code, observers.all(), controlRegion, redisRegion));
-  }
-
-  /**
-   * The predicted impact of a region failure.
-   *
-   * @param losing how many clusters would lose their primary
-   * @param replaced how many of those would fail over automatically and accept writes
-   * @param needSomebody the names of the others, and of clusters whose commits would block
-   */
-  public record RegionLoss(String region, long losing, long replaced, List<String> needSomebody) {
-    public RegionLoss {
-      needSomebody = List.copyOf(needSomebody);
-    }
-
-    static RegionLoss of(String region, List<Explanation> touched) {
-      List<Explanation> losing = touched.stream().filter(Explanation::losesPrimary).toList();
-      return new RegionLoss(
-          region,
-          losing.size(),
-          losing.stream().filter(explanation -> !isStuck(explanation)).count(),
-          touched.stream()
-              .filter(ExplainResource::isStuck)
-              .map(explanation -> explanation.cluster().name())
-              .sorted()
-              .toList());
-    }
-  }
-
-  private static boolean isStuck(Explanation explanation) {
-    boolean led = !explanation.losesPrimary() || explanation.failsOver() || isManaged(explanation);
-    return !led || explanation.writesWait() != null;
-  }
-
-  /** An external manager replaces a failed primary, unless Patroni is paused or unresponsive. */
-  private static boolean isManaged(Explanation explanation) {
-    List<String> guards = explanation.decision().vetoes().stream().map(Veto::guard).toList();
-    return (guards.contains("managed-elsewhere") || guards.contains("patroni"))
-        && guards.stream().noneMatch(guard -> guard.startsWith("patroni-"));
   }
 
   /** The regions whose failure would have an impact. */

@@ -11,6 +11,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Explanations;
+import org.failoverdashboard.failover.api.RegionLoss;
 import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.monitoring.api.simulation.SimulationForm;
 import org.failoverdashboard.monitoring.api.simulation.Simulations;
@@ -21,7 +22,6 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.web.act.ExplainResource.RegionLoss;
 import org.jspecify.annotations.Nullable;
 
 /**

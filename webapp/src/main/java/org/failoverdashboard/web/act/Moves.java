@@ -14,10 +14,12 @@ import org.failoverdashboard.failover.api.RegionMove.Kind;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.moves.LostRegions;
+import org.failoverdashboard.history.api.moves.LostRegions.Loss;
+import org.failoverdashboard.history.api.moves.MoveItem;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
-import org.failoverdashboard.web.act.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 
 /** Looks up region evacuations, failbacks and failures. */

@@ -25,6 +25,8 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.history.api.incidents.Incidents;
+import org.failoverdashboard.history.api.moves.MoveItem;
+import org.failoverdashboard.history.api.moves.MovePreview;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Backers;
 import org.failoverdashboard.web.access.Caller;

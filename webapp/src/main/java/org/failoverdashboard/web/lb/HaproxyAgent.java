@@ -27,11 +27,13 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.monitoring.api.routing.MaxLag;
+import org.failoverdashboard.monitoring.api.routing.Verdict;
+import org.failoverdashboard.monitoring.api.routing.Verdict.Question;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.web.lb.Verdict.Question;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,6 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.failoverdashboard.monitoring.api.routing.MaxLag;
+import org.failoverdashboard.monitoring.api.routing.Verdict;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.web.problem.Problem;

@@ -2,10 +2,12 @@ package org.failoverdashboard.web.lb;
 
 import java.util.List;
 import java.util.Optional;
+import org.failoverdashboard.monitoring.api.routing.MaxLag;
+import org.failoverdashboard.monitoring.api.routing.Verdict;
+import org.failoverdashboard.monitoring.api.routing.Verdict.Question;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
-import org.failoverdashboard.web.lb.Verdict.Question;
 import org.jspecify.annotations.Nullable;
 
 /** What a load balancer asks about a node, whichever way it asks. */

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Proxy;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.MoveService;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.Kind;
@@ -22,10 +24,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.Test;
 
 class MovesTest {
+  private static final Instant AT = Instant.parse("2026-11-24T12:00:00Z");
   private static final RegionMove EMPTIED = order(Kind.EVACUATE);
   private static final RegionMove HOME = order(Kind.RETURN);
-  private static final Incident ONE = LostRegionsTest.replaced("ledger", "eu-1", 0, 900);
-  private static final Incident OTHER = LostRegionsTest.replaced("shop", "eu-1", 10, 900);
+  private static final Incident ONE = failover("ledger", 0);
+  private static final Incident OTHER = failover("shop", 10);
 
   private final List<String> asked = new ArrayList<>();
   private final Moves moves =
@@ -39,7 +42,7 @@ class MovesTest {
                   "page", List.of(OTHER, ONE),
                   "incident", Optional.of(ONE))),
           fake(Inventory.class, Map.of("regions", List.of(), "clusters", List.of())),
-          fake(Time.class, Map.of("now", LostRegionsTest.AT.plusSeconds(9))));
+          fake(Time.class, Map.of("now", AT.plusSeconds(9))));
 
   @Test
   void lossesStandAmongOrdersForNobodyWhoDidNotAskForThem() {
@@ -67,11 +70,11 @@ class MovesTest {
         List.of("eu-1"),
         "new racks",
         Actor.rule("test"),
-        LostRegionsTest.AT,
+        AT,
         Progress.DONE,
         false,
         false,
-        LostRegionsTest.AT,
+        AT,
         List.of());
   }
 
@@ -84,5 +87,26 @@ class MovesTest {
               asked.add(method.getName());
               return answers.get(method.getName());
             }));
+  }
+
+  private static Incident failover(String cluster, long afterMs) {
+    Instant start = AT.plusMillis(afterMs);
+    Instant end = start.plusMillis(900);
+    return new Incident(
+        new UUID(start.toEpochMilli() << 16, 0),
+        cluster,
+        Incident.Kind.FAILOVER,
+        Incident.State.RESOLVED,
+        start,
+        end,
+        "old",
+        "new",
+        900L,
+        0L,
+        List.of(new Incident.Phase(IncidentPhase.WRITABLE, end, 900, "writable")),
+        true,
+        null,
+        null,
+        "eu-1");
   }
 }

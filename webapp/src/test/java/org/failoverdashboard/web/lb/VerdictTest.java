@@ -7,11 +7,13 @@ import static org.failoverdashboard.web.Clusters.standby;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.failoverdashboard.monitoring.api.routing.MaxLag;
+import org.failoverdashboard.monitoring.api.routing.Verdict;
+import org.failoverdashboard.monitoring.api.routing.Verdict.Question;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.web.Clusters;
-import org.failoverdashboard.web.lb.Verdict.Question;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -65,9 +65,9 @@ class ReadinessRulesTest {
   @Test
   void switchoverReasonListsTargetFindings() {
     assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "beta")).reason())
-        .isEqualTo("beta becomes the primary; nothing acknowledged is lost; beta is broken");
+        .isEqualTo("beta becomes the primary; no acknowledged commit is lost; beta is broken");
     assertThat(switchOver("beta", found(false, Severity.WORTH_KNOWING, "gamma")).reason())
-        .isEqualTo("beta becomes the primary; nothing acknowledged is lost");
+        .isEqualTo("beta becomes the primary; no acknowledged commit is lost");
     assertThat(switchOver("beta", found(false, Severity.LONG_WAY_BACK, "alpha")).reason())
         .endsWith("; alpha is broken");
   }

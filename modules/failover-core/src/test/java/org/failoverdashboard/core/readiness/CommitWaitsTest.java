@@ -47,8 +47,8 @@ class CommitWaitsTest {
     assertThat(found.statement()).contains("'ANY 1 (\"alpha\", \"beta\", \"gamma\")'");
     assertThat(found.consequence())
         .endsWith(
-            "with alpha back 1 could confirm its commits, and now 2 can"
-                + " (its synchronous_standby_names is 'ANY 1 (beta, gamma)').");
+            "after alpha rejoins, 1 standby(s) could confirm its commits, instead of 2"
+                + " now (its synchronous_standby_names is 'ANY 1 (beta, gamma)').");
   }
 
   /** Its name there is not the old primary's, though nobody streams by it now. */
@@ -68,7 +68,7 @@ class CommitWaitsTest {
             .says("alpha", Kind.SENDER, "beta", "streaming", "");
 
     assertThat(only(servers, "less-protected-after").consequence())
-        .contains("with alpha back 0 could confirm its commits, and now 1 can");
+        .contains("after alpha rejoins, 0 standby(s) could confirm its commits, instead of 1 now");
   }
 
   private static Answers pair(String names) {
@@ -87,8 +87,8 @@ class CommitWaitsTest {
   void unlistedFormerPrimaryDoesNotUnblockWrites() {
     assertThat(only(pair("beta"), "commits-would-wait").consequence())
         .endsWith(
-            "commits wait for 1 of its standbys, and 0 would be left; with the old one back 0"
-                + " would count, and writes would still wait.");
+            "commits wait for 1 of its standbys, and 0 would be left; even after the"
+                + " former primary rejoins only 0 would count, so writes would stay blocked.");
     assertThat(only(pair("ANY 1 (alpha, beta)"), "commits-would-wait").consequence())
         .endsWith("commits wait for 1 of its standbys, and 0 would be left.");
   }

@@ -82,7 +82,7 @@ class FollowerFindingsTest {
 
     assertThat(servers.found("subscribers-would-wait"))
         .singleElement()
-        .satisfies(it -> assertThat(it.consequence()).endsWith("they would wait for beta."));
+        .satisfies(it -> assertThat(it.consequence()).endsWith("makes them wait for beta."));
   }
 
   @Test
@@ -115,7 +115,7 @@ class FollowerFindingsTest {
     servers.says("gamma", Kind.PASSWORD_LINE, "alpha", "5432", "");
     assertThat(servers.found("no-password-line"))
         .singleElement()
-        .satisfies(it -> assertThat(it.consequence()).endsWith("has no line for beta:5432."));
+        .satisfies(it -> assertThat(it.consequence()).endsWith("has no entry for beta:5432."));
 
     cluster.neverPromote("beta");
     assertThat(servers.found("no-password-line")).isEmpty();

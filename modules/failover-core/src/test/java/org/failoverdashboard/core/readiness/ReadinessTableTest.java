@@ -570,7 +570,9 @@ class ReadinessTableTest {
     assertThat(servers.readiness().findings())
         .extracting(Finding::consequence)
         .singleElement(InstanceOfAssertFactories.STRING)
-        .contains("since it may still serve clients: synchronous_standby_names lets any receiver");
+        .contains(
+            "because it may still be serving clients: synchronous_standby_names matches any"
+                + " receiver");
   }
 
   /** What it has confirmed nobody can read: the other one alone proves nothing. */

@@ -63,8 +63,9 @@ class ReplicationRulesTest {
     assertThat(servers.found("clients-refused"))
         .extracting(Finding::consequence)
         .containsExactly(
-            "beta would not let clients from 10.0.1.1, 10.0.1.2, 10.0.1.3, 10.0.1.4, 10.0.1.5"
+            "beta would reject clients from 10.0.1.1, 10.0.1.2, 10.0.1.3, 10.0.1.4,"
+                + " 10.0.1.5"
                 + rest
-                + " in, were it the primary.");
+                + " after its promotion.");
   }
 }

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
@@ -8,7 +8,7 @@ import java.util.List;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.failover.api.MoveService.Foreseen;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.web.act.MovePreview.Item;
+import org.failoverdashboard.history.api.moves.MovePreview.Item;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

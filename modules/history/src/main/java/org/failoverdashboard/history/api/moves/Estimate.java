@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +20,7 @@ public record Estimate(@Nullable Long durationMs, String reason) {
    * @param failsOver whether the failover is automatic
    * @param incidents of all clusters
    */
-  static Estimate of(String cluster, boolean failsOver, List<Incident> incidents) {
+  public static Estimate of(String cluster, boolean failsOver, List<Incident> incidents) {
     if (!failsOver) {
       return new Estimate(null, "no standby would be promoted without an operator");
     }

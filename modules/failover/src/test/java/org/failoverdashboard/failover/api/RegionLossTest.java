@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.failover.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,11 +7,9 @@ import java.util.UUID;
 import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Veto;
-import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.policy.Policy;
-import org.failoverdashboard.web.act.ExplainResource.RegionLoss;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +17,7 @@ class RegionLossTest {
   private static final String WAITS = "commits would wait for 2 synchronous standbys and have 1";
 
   @Test
-  void whoseWritesWouldStopNeedsSomebodyWithAPrimaryOrWithout() {
+  void blockedWritesNeedOperatorEvenIfPrimarySurvives() {
     assertThat(
             RegionLoss.of(
                 "eu",

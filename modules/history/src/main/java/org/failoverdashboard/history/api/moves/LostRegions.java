@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static java.util.stream.Collectors.toMap;
 
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * domain. The result is derived and not stored, because incidents are recorded even across leader
  * changes and control database outages.
  */
-final class LostRegions {
+public final class LostRegions {
   /** Failures this close together belong to one group, as for the circuit breaker. */
   static final Duration TOGETHER = Duration.ofSeconds(10);
 
@@ -50,7 +50,7 @@ final class LostRegions {
   /**
    * @param clusters supply the primary's region for incidents that did not record it
    */
-  LostRegions(Collection<Region> regions, Collection<Cluster> clusters) {
+  public LostRegions(Collection<Region> regions, Collection<Cluster> clusters) {
     failureDomains = regions.stream().collect(toMap(Region::code, Region::failureDomain));
     for (Cluster cluster : clusters) {
       for (Node node : cluster.nodes()) {
@@ -67,14 +67,14 @@ final class LostRegions {
    * @param incidents all related incidents; without the control database each instance records its
    *     own
    */
-  record Loss(RegionMove move, List<Incident> incidents) {
-    Loss {
+  public record Loss(RegionMove move, List<Incident> incidents) {
+    public Loss {
       incidents = List.copyOf(incidents);
     }
   }
 
   /** The newest first. */
-  List<Loss> among(Collection<Incident> incidents, Instant now) {
+  public List<Loss> among(Collection<Incident> incidents, Instant now) {
     Map<String, List<Lost>> byDomain = new HashMap<>();
     incidents.stream()
         .filter(LostRegions::wasLost)

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
@@ -54,7 +54,7 @@ public record MovePreview(
   /**
    * @param incidents of all clusters
    */
-  static MovePreview of(List<Foreseen> foreseen, List<Incident> incidents) {
+  public static MovePreview of(List<Foreseen> foreseen, List<Incident> incidents) {
     return new MovePreview(
         foreseen.stream().map(one -> item(one, incidents)).toList(),
         foreseen.stream()
@@ -83,7 +83,7 @@ public record MovePreview(
   }
 
   /** Returns whether the incident is a switchover, including a drill without a fault. */
-  static boolean isPlanned(Incident incident) {
+  public static boolean isPlanned(Incident incident) {
     return incident.kind() == Incident.Kind.SWITCHOVER
         || incident.kind() == Incident.Kind.DRILL && !LostRegions.wasLost(incident);
   }

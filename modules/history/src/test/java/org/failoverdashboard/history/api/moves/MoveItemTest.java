@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,8 +17,8 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.moves.MoveItem.Outage;
 import org.failoverdashboard.regions.api.events.Actor;
-import org.failoverdashboard.web.act.MoveItem.Outage;
 import org.junit.jupiter.api.Test;
 
 class MoveItemTest {

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.lb;
+package org.failoverdashboard.monitoring.api.routing;
 
 import java.util.Locale;
 import java.util.Optional;
@@ -9,21 +9,21 @@ import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a load balancer may use a node.
+ * Decides whether a load balancer may route to a node.
  *
- * <p>Invariant: of one view of a cluster at most one node is good for writes: the published primary
- * of its term, or the node that has taken its place by what the servers say. Following that one
- * needs no record, so that clients find it while the cluster is paused or the control database is
- * away.
+ * <p>Invariant: in one cluster view at most one node is usable for writes: the published primary,
+ * or its observed successor. Routing to a successor needs no record, so it works while the cluster
+ * is paused or the control database is unavailable.
  *
- * @param why a sentence; tells no address and no message of the server, since anybody may ask
+ * @param why the reason; contains no address or server message, because the endpoint is
+ *     unauthenticated
  */
-record Verdict(boolean usable, String why) {
+public record Verdict(boolean usable, String why) {
 
   /**
    * @param maxLag only for {@link Question#REPLICA}; null leaves it to the policy's warning
    */
-  static Verdict of(
+  public static Verdict of(
       ClusterView cluster, NodeView node, Question question, @Nullable MaxLag maxLag) {
     return switch (question) {
       case PRIMARY -> primary(cluster, node);
@@ -44,8 +44,8 @@ record Verdict(boolean usable, String why) {
         : no(node, "is the published primary, but " + node.state());
   }
 
-  /** Who works on the primary has taken it from nobody: its clients have no other. */
-  static boolean serves(NodeView node) {
+  /** A primary in maintenance still gets traffic, because clients have no alternative. */
+  public static boolean serves(NodeView node) {
     return node.state() == NodeState.PRIMARY
         || (node.state() == NodeState.MAINTENANCE
             && node.role().equals("primary")
@@ -83,15 +83,15 @@ record Verdict(boolean usable, String why) {
   }
 
   /** What a load balancer wants a node for. */
-  enum Question {
+  public enum Question {
     /** Writes. */
     PRIMARY,
     /** Reads that may be a little old. */
     REPLICA,
-    /** Reads from whoever is there. */
+    /** Reads from any available node. */
     ANY;
 
-    static Optional<Question> named(String text) {
+    public static Optional<Question> named(String text) {
       return Stream.of(values()).filter(value -> value.word().equals(text)).findFirst();
     }
 

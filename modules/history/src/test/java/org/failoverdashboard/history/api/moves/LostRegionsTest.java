@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.groups.Tuple.tuple;
@@ -13,9 +13,9 @@ import org.failoverdashboard.failover.api.RegionMove.Member;
 import org.failoverdashboard.failover.api.RegionMove.Progress;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
+import org.failoverdashboard.history.api.moves.LostRegions.Loss;
+import org.failoverdashboard.history.api.moves.MoveItem.Outage;
 import org.failoverdashboard.regions.api.inventory.Region;
-import org.failoverdashboard.web.act.LostRegions.Loss;
-import org.failoverdashboard.web.act.MoveItem.Outage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -1,8 +1,7 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.failover.api;
 
 import java.util.List;
 import java.util.Optional;
-import org.failoverdashboard.failover.api.RunningObserver;
 
 /**
  * The Failover Dashboard components that are configured to be in a region.
@@ -35,7 +34,7 @@ public record PartsThere(
    * @param controlRegion the region of the control database, if configured
    * @param redisRegion the region of Redis, if configured
    */
-  static PartsThere of(
+  public static PartsThere of(
       String region,
       List<RunningObserver> all,
       Optional<String> controlRegion,

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.history.api.moves;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.failover.api.RegionMove;
 import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.history.api.incidents.Incident;
-import org.failoverdashboard.web.act.LostRegions.Loss;
+import org.failoverdashboard.history.api.moves.LostRegions.Loss;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,11 +123,11 @@ public record MoveItem(
   /**
    * @param incidents finds an incident by its id
    */
-  static MoveItem of(RegionMove move, Function<UUID, Optional<Incident>> incidents) {
+  public static MoveItem of(RegionMove move, Function<UUID, Optional<Incident>> incidents) {
     return of(move, incidents, Outage::of);
   }
 
-  static MoveItem of(Loss loss, Instant now) {
+  public static MoveItem of(Loss loss, Instant now) {
     Map<UUID, Incident> incidents =
         loss.incidents().stream().collect(Collectors.toMap(Incident::id, Function.identity()));
     return of(

@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.act;
+package org.failoverdashboard.failover.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import org.failoverdashboard.failover.api.RunningObserver;
-import org.failoverdashboard.web.act.PartsThere.ObserverThere;
+import org.failoverdashboard.failover.api.PartsThere.ObserverThere;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +15,7 @@ class PartsThereTest {
   private static final String HERE = "eu-west-1";
 
   @Test
-  void whoStandsThereIsTold() {
+  void listsComponentsInRegion() {
     PartsThere parts =
         PartsThere.of(
             HERE,
@@ -33,7 +32,7 @@ class PartsThereTest {
   }
 
   @Test
-  void nothingIsSaidOfWhatNobodyPlaced() {
+  void omitsComponentsWithoutConfiguredRegion() {
     PartsThere parts =
         PartsThere.of(HERE, List.of(observer("a", null, 0)), Optional.empty(), Optional.empty());
 

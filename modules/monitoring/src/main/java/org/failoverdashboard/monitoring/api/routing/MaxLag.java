@@ -1,4 +1,4 @@
-package org.failoverdashboard.web.lb;
+package org.failoverdashboard.monitoring.api.routing;
 
 import java.time.Duration;
 import java.util.Locale;
@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 
 /** How far behind its primary a standby may be to be read from. */
-sealed interface MaxLag {
+public sealed interface MaxLag {
   /** In time: how long ago the primary stood where the standby has replayed to. */
   record OfTime(Duration limit) implements MaxLag {}
 
