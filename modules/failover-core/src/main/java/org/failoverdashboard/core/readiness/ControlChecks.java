@@ -82,8 +82,7 @@ final class ControlChecks {
           new ReadinessCheck(
               "alter-system-fails",
               FORBIDS_BOTH,
-              "ALTER SYSTEM fails on a server; tested hourly by rewriting an unchanged"
-                  + " setting, and every five minutes after a failure",
+              "ALTER SYSTEM fails or hangs on a server; tested every minute by rewriting an unchanged setting",
               ofAll(Kind.UNWRITTEN_SETTING),
               "{node} cannot run ALTER SYSTEM ({name}), so it cannot be detached,"
                   + " repointed or fenced.",

@@ -67,6 +67,9 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   /** The maximum age of ownership information when servers are changed. */
   static final Duration SHORT_WHILE = Duration.ofMinutes(1);
 
+  /** ALTER SYSTEM is tested on every second check, because it writes to the disk. */
+  private static final Duration ALTER_SYSTEM_INTERVAL = Duration.ofSeconds(50);
+
   /**
    * The cached state of a cluster.
    *
@@ -215,7 +218,7 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
         threads.newThread(() -> {
           try {
             look(seen);
-            if (findsOtherSettings(seen)) {
+            if (findsOtherSettings(seen, ALTER_SYSTEM_INTERVAL)) {
               look(seen);
             }
           } catch (InterruptedException stopped) {
@@ -232,13 +235,14 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
    * Tests ALTER SYSTEM while the cluster is idle, and returns whether the result changed. Runs
    * after the checks, so that no operation waits for it.
    */
-  private boolean findsOtherSettings(ClusterObserved looked) {
+  private boolean findsOtherSettings(ClusterObserved looked, Duration maxAge) {
     ClusterObserved seen = watches.cluster(id(looked)).orElse(looked);
     boolean calm =
         seen.diagnosis().kind().takesWrites()
             && !seen.observations().cluster().paused()
             && !situation.apply(seen).circumstances().failoverRunning();
-    return calm && inspector.trySettings(whoActs(id(seen)).map(WhoActs::atRest).orElse(List.of()));
+    return calm
+        && inspector.trySettings(whoActs(id(seen)).map(WhoActs::atRest).orElse(List.of()), maxAge);
   }
 
   @Override
@@ -261,7 +265,11 @@ public final class ReadinessWatch implements ReadinessService, Preflight {
   @Override
   public Optional<Readiness> now(ClusterId cluster) throws InterruptedException {
     ClusterObserved seen = watches.cluster(cluster).orElse(null);
-    return seen == null || !isSeen(seen) || isActedOn(seen) ? of(cluster) : Optional.of(now(seen));
+    if (seen == null || !isSeen(seen) || isActedOn(seen)) {
+      return of(cluster);
+    }
+    Readiness checked = now(seen);
+    return Optional.of(findsOtherSettings(seen, MOMENT) ? look(seen) : checked);
   }
 
   @Override

@@ -71,10 +71,10 @@ final class ServerInspector {
   }
 
   /** Tests ALTER SYSTEM on these servers; returns whether any result changed. */
-  boolean trySettings(List<Inspection> servers) {
+  boolean trySettings(List<Inspection> servers, Duration maxAge) {
     boolean changed = false;
     for (Inspection server : servers) {
-      changed |= settings.tend(server);
+      changed |= settings.tend(server, maxAge);
     }
     return changed;
   }

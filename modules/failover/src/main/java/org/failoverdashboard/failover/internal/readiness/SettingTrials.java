@@ -28,8 +28,6 @@ import org.failoverdashboard.regions.api.time.Time;
  */
 final class SettingTrials {
   private static final Logger LOG = System.getLogger(SettingTrials.class.getName());
-  private static final Duration WHILE_IT_WORKS = Duration.ofHours(1);
-  private static final Duration WHILE_IT_FAILS = Duration.ofMinutes(5);
   private static final Duration ANSWER = Duration.ofSeconds(3);
 
   /**
@@ -48,6 +46,14 @@ final class SettingTrials {
         'alter system reset primary_slot_name') end
       """
           .replace("{unread}", SettingsFiles.UNREAD);
+
+  /** One timeout may be a busy host. A statement that still runs at the next test is hung. */
+  private static final String HUNG =
+      """
+      select exists (select from pg_stat_activity
+        where application_name = 'failover-dashboard' and state = 'active'
+          and query ilike 'alter system%' and query_start < now() - interval '2 seconds')
+      """;
 
   /**
    * @param run of the server that was tried: files may be mounted otherwise after a restart
@@ -70,14 +76,13 @@ final class SettingTrials {
   }
 
   /**
-   * Tries it where its turn has come.
-   *
-   * @return whether something else was found than before
+   * Runs the test unless the last result is younger than {@code maxAge}. Returns whether the result
+   * changed.
    */
-  boolean tend(Inspection server) {
+  boolean tend(Inspection server, Duration maxAge) {
     Node node = server.node();
     List<Fact> before = of(node);
-    if (!isDue(server)) {
+    if (!isDue(server, maxAge)) {
       return false;
     }
     try {
@@ -90,7 +95,7 @@ final class SettingTrials {
     }
   }
 
-  private boolean isDue(Inspection server) {
+  private boolean isDue(Inspection server, Duration maxAge) {
     boolean allowed =
         ReadinessQuestions.given(server.rights(), RightQuestions.SETTINGS_FILES)
             && ReadinessQuestions.given(server.rights(), RightQuestions.SLOT_NAME);
@@ -98,8 +103,7 @@ final class SettingTrials {
     if (!allowed || last == null) {
       return allowed;
     }
-    Duration pause = last.found().isEmpty() ? WHILE_IT_WORKS : WHILE_IT_FAILS;
-    return !last.run().equals(run(server)) || time.nanoTime() - last.nanos() > pause.toNanos();
+    return !last.run().equals(run(server)) || time.nanoTime() - last.nanos() > maxAge.toNanos();
   }
 
   private static String run(Inspection server) {
@@ -109,6 +113,10 @@ final class SettingTrials {
   private static List<Fact> tried(Connection connection) throws SQLException {
     String statement = text(connection, AS_IT_STANDS);
     if (statement.isEmpty()) {
+      if (text(connection, HUNG).equals("t")) {
+        return List.of(
+            new Fact(Kind.UNWRITTEN_SETTING, "the statement hangs; check the disk", "", ""));
+      }
       throw new SQLException(
           "the configuration files cannot be read, or an earlier ALTER SYSTEM is still running");
     }

@@ -114,8 +114,8 @@ final class SettingTrialsIT implements Lookout, Time {
     assertThat(failing()).isEmpty();
 
     permit("r--------");
-    ahead = ahead.plusMinutes(61);
-    look();
+    ahead = ahead.plusSeconds(4);
+    watch.now(ORDERS);
     assertThat(failing())
         .singleElement()
         .satisfies(finding -> {
@@ -125,7 +125,7 @@ final class SettingTrialsIT implements Lookout, Time {
     assertThat(watch.lately(ORDERS).barring(node(standby), Severity::forbidsFailover)).isPresent();
 
     permit("rw-------");
-    ahead = ahead.plusMinutes(6);
+    ahead = ahead.plusMinutes(1);
     look();
     assertThat(failing()).isEmpty();
   }
@@ -160,6 +160,11 @@ final class SettingTrialsIT implements Lookout, Time {
       assertThat(ask(standby, TRYING)).isEqualTo("1");
     }
 
+    assertThat(failing())
+        .singleElement()
+        .extracting(Finding::consequence)
+        .asString()
+        .contains("hangs");
     Files.copy(pipe, OutputStream.nullOutputStream());
     awaitAnswer(standby, TRYING, "0");
   }
