@@ -141,6 +141,7 @@ public final class Operations {
         "GET /clusters/{}/samples",
         "GET /clusters/{}/playback",
         "POST /clusters/{}/redecide",
+        "GET /clusters/{}/profile-comparison",
         "GET /clusters/{}/explain",
         "GET /clusters/{}/readiness",
         "GET /clusters/{}/policy",

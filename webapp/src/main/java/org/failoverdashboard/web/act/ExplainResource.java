@@ -79,7 +79,7 @@ public class ExplainResource {
   public record RegionExplanation(
       String region, List<ExplanationItem> clusters, PartsThere program) {}
 
-  private static final int INCIDENTS = 200;
+  static final int INCIDENTS = 200;
 
   /** Limited, because each region requires evaluating the whole fleet. */
   private static final int REGIONS = 100;
@@ -187,7 +187,7 @@ public class ExplainResource {
         .toList();
   }
 
-  private static ExplanationItem item(Explanation explanation, List<Incident> known) {
+  static ExplanationItem item(Explanation explanation, List<Incident> known) {
     String cluster = explanation.cluster().name();
     List<Incident> alike = known.stream().filter(it -> !MovePreview.isPlanned(it)).toList();
     return ExplanationItem.of(explanation, Estimate.of(cluster, explanation.failsOver(), alike));

@@ -13,15 +13,23 @@ import jakarta.ws.rs.core.MediaType;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+import org.failoverdashboard.core.api.FailoverVerdict;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.failover.api.ClusterAssessment;
+import org.failoverdashboard.failover.api.Explanation;
+import org.failoverdashboard.failover.api.Explanations;
 import org.failoverdashboard.failover.api.ReadinessService;
+import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
+import org.failoverdashboard.web.act.ExplainResource.ExplanationItem;
 import org.jspecify.annotations.Nullable;
 
 /** REST resource for the failover readiness of clusters. */
@@ -33,12 +41,13 @@ public class ReadinessResource {
   @Inject private ReadinessService readying;
   @Inject private Inventory inventory;
   @Inject private Caller caller;
+  @Inject private Explanations explanations;
+  @Inject private Incidents incidents;
 
   /**
    * The readiness of one cluster.
    *
-   * @param ready whether a primary failure would be handled automatically; false while the primary
-   *     is unavailable, and otherwise null before the first check
+   * @param ready whether the verdict is READY; null before the first check
    * @param needsSomebody whether an operator must act
    * @param watchedOnly whether the cluster is only monitored
    * @param findings most severe first
@@ -52,17 +61,21 @@ public class ReadinessResource {
       boolean needsSomebody,
       boolean watchedOnly,
       @Nullable Instant askedAt,
-      List<Finding> findings) {
-    static ReadinessItem of(Cluster cluster, @Nullable Readiness known) {
-      return known == null
-          ? new ReadinessItem(cluster.name(), null, false, false, null, List.of())
-          : new ReadinessItem(
-              cluster.name(),
-              known.ready(),
-              known.needsSomebody(),
-              known.watchedOnly(),
-              known.askedAt(),
-              known.findings());
+      List<Finding> findings,
+      FailoverVerdict verdict,
+      @Nullable ExplanationItem explanation) {
+    static ReadinessItem of(
+        Cluster cluster, ClusterAssessment assessment, @Nullable ExplanationItem explanation) {
+      Readiness checks = assessment.readiness();
+      return new ReadinessItem(
+          cluster.name(),
+          assessment.ready(),
+          assessment.needsOperator(),
+          checks != null && checks.watchedOnly(),
+          checks == null ? null : checks.askedAt(),
+          checks == null ? List.of() : checks.findings(),
+          assessment.verdict(),
+          explanation);
     }
   }
 
@@ -103,7 +116,17 @@ public class ReadinessResource {
         inventory
             .cluster(name)
             .orElseThrow(() -> new NotFoundException("No cluster is called " + name + "."));
-    return now ? ReadinessItem.of(cluster, readying.now(cluster.id()).orElse(null)) : item(cluster);
+    if (now) {
+      readying.now(cluster.id());
+    }
+    ClusterAssessment assessment = explanations.assess(cluster.id());
+    Explanation predicted = assessment.explanation();
+    return ReadinessItem.of(
+        cluster,
+        assessment,
+        predicted == null
+            ? null
+            : ExplainResource.item(predicted, incidents.recent(ExplainResource.INCIDENTS)));
   }
 
   @GET
@@ -113,18 +136,18 @@ public class ReadinessResource {
       description = "Returns the verdict and findings of every cluster you can view.")
   @APIResponse(responseCode = "200", description = "The counts and one item per cluster")
   public FleetReadiness fleet() {
+    Map<ClusterId, ClusterAssessment> all = explanations.assessAll();
     return FleetReadiness.of(
         inventory.clusters().stream()
             .filter(cluster -> caller.visible().sees(cluster.name()))
-            .map(this::item)
+            .map(cluster ->
+                ReadinessItem.of(
+                    cluster, all.getOrDefault(cluster.id(), ClusterAssessment.PENDING), null))
             .sorted(
-                Comparator.comparing(ReadinessResource::urgency)
+                Comparator.comparing((ReadinessItem item) -> !Boolean.FALSE.equals(item.ready()))
+                    .thenComparing(ReadinessResource::urgency)
                     .thenComparing(ReadinessItem::cluster))
             .toList());
-  }
-
-  private ReadinessItem item(Cluster cluster) {
-    return ReadinessItem.of(cluster, readying.of(cluster.id()).orElse(null));
   }
 
   private static int urgency(ReadinessItem item) {

@@ -18,12 +18,13 @@ import org.failoverdashboard.regions.api.edits.InventoryEditor;
 import org.failoverdashboard.regions.api.edits.NodeForm;
 import org.failoverdashboard.regions.api.edits.Stored;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.web.act.LoseNothingResource;
 import org.jspecify.annotations.Nullable;
 
-/** The forms of a cluster: its policy and tags, its pause, its end; and that of a new one. */
+/** Backing bean for creating, editing, pausing and deleting a cluster. */
 @Named
 @RequestScoped
 public class InventoryClusterPage {
@@ -55,13 +56,25 @@ public class InventoryClusterPage {
 
   private void fill(Stored<ClusterForm> stored) {
     ClusterForm cluster = stored.form();
-    form.fill(cluster.policy() == null ? PolicyForm.EMPTY : cluster.policy());
+    form.fill(withoutProfileDelays(requireNonNullElse(cluster.policy(), PolicyForm.EMPTY)));
     form.fill(
         Map.of(
             "tags", requireNonNullElse(cluster.tags(), List.of()),
             "patroni", requireNonNullElse(cluster.patroni(), ""),
             "version", stored.version(),
             "paused", paused));
+  }
+
+  /** Shows only overridden delays, so that the others follow a change of profile. */
+  private static PolicyForm withoutProfileDelays(PolicyForm policy) {
+    PolicyForm shown = policy;
+    for (Map.Entry<PolicyField, Long> delay :
+        policy.or(Policy.DEFAULT).profile().delays().entrySet()) {
+      if (delay.getValue().equals(delay.getKey().of(policy))) {
+        shown = shown.with(delay.getKey(), null);
+      }
+    }
+    return shown;
   }
 
   private Optional<Stored<ClusterForm>> find() {
@@ -78,15 +91,12 @@ public class InventoryClusterPage {
     return nodes;
   }
 
-  /** As it was when the page was drawn: the button does what it says, whoever was quicker. */
+  /** Uses the state at render time, so that the button does what its label says. */
   public boolean isShownPaused() {
     return Boolean.parseBoolean(form.text("paused"));
   }
 
-  /**
-   * Policy, tags and where Patroni is; nodes stay as they are, and so does the pause, or somebody
-   * else was here.
-   */
+  /** Saves the policy, tags and Patroni address. Fails if the cluster was changed meanwhile. */
   public void save() {
     inventory.save(
         () -> new InventoryEdit.ReplaceCluster(name, form.version(), described()), false, here());
@@ -111,19 +121,19 @@ public class InventoryClusterPage {
         () -> new InventoryEdit.Pause(name, !isShownPaused(), form.text("reason")), false, here());
   }
 
-  /** Stays on the page, which shows what readiness says then. */
+  /** Enables synchronous replication and reloads the page. */
   public void loseNothing() {
     if (form.tried(this::introduce)) {
       InventoryPage.go(here());
     }
   }
 
-  /** Stays too, says what was changed, and shows the policy as it is now. */
+  /** Restores the previous replication settings and lists the changes. */
   public void waitNoMore() {
     form.tried(() -> {
       List<String> changes = loseNothing.withdraw(name).changes();
       String said =
-          changes.isEmpty() ? "There was nothing to give back." : String.join(" ", changes);
+          changes.isEmpty() ? "There were no settings to restore." : String.join(" ", changes);
       FacesContext.getCurrentInstance().addMessage(null, new FacesMessage(said));
       find().ifPresent(this::fill);
     });
@@ -134,13 +144,14 @@ public class InventoryClusterPage {
       loseNothing.introduce(name);
     } catch (InterruptedException ending) {
       Thread.currentThread().interrupt();
-      throw new InventoryConflictException("", "The program ends: try again when it is back.");
+      throw new InventoryConflictException(
+          "", "Failover Dashboard is shutting down. Try again after it restarts.");
     }
   }
 
   public void delete() {
     if (!name.equals(form.text("confirm"))) {
-      form.say("confirm", "must be " + name + ", so that nothing is deleted by mistake");
+      form.say("confirm", "must be " + name + " to confirm the deletion");
       return;
     }
     inventory.save(

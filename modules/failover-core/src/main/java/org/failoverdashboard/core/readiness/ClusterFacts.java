@@ -12,13 +12,13 @@ import org.failoverdashboard.core.api.Finding.Severity;
 import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
-import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.monitoring.api.observations.SharedName;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /**
  * The input of the readiness checks for one cluster.
@@ -35,8 +35,6 @@ record ClusterFacts(
     Equipment equipment,
     WhoActs acts,
     List<Finding> found) {
-  /** Guards that only delay a failover. */
-  private static final Set<String> PASSES = Set.of("warm-up", "cool-down");
 
   static ClusterFacts of(Snapshot snapshot, Equipment equipment, WhoActs acts) {
     ClusterFacts all =
@@ -52,8 +50,24 @@ record ClusterFacts(
     return uncuttable.isEmpty() ? all : all.without(uncuttable);
   }
 
+  /** Decides without the profile's delays, which would hide a refusal that follows them. */
   private static Decision ifLost(Snapshot snapshot) {
-    return snapshot.ifLeading().ifAutomatic().ifPrimaryDied().decide();
+    Cluster cluster = snapshot.observations().cluster();
+    Snapshot undelayed =
+        new Snapshot(
+            snapshot
+                .observations()
+                .with(
+                    cluster.with(
+                        cluster
+                            .policy()
+                            .with(PolicyField.DATA_LOSS_DELAY_MS, 0L)
+                            .with(PolicyField.SHUTDOWN_GRACE_MS, 0L))),
+            snapshot.diagnosis(),
+            snapshot.votes(),
+            snapshot.circumstances(),
+            snapshot.nowNanos());
+    return undelayed.ifLeading().ifAutomatic().ifPrimaryDied().decide();
   }
 
   /**
@@ -120,7 +134,7 @@ record ClusterFacts(
     boolean passes =
         lost.rule().equals("failover-running")
             || (lost.rule().equals("vetoed")
-                && lost.vetoes().stream().map(Veto::guard).allMatch(PASSES::contains));
+                && lost.vetoes().stream().allMatch(veto -> veto.passesInMs() != null));
     return lost.outcome() == Outcome.FAIL_OVER || passes
         ? Optional.empty()
         : Optional.of(lost.reason());

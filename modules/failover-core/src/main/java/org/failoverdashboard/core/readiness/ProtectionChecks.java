@@ -16,6 +16,7 @@ import org.failoverdashboard.core.readiness.ReadinessCheck.Hit;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.regions.api.postgres.QuorumList;
 
 /** Advisory checks for gaps in availability and commit durability. They block nothing. */
@@ -40,6 +41,20 @@ final class ProtectionChecks {
                   + " synchronous standbys elsewhere; see docs/foundations.md. Until then,"
                   + " promote a standby manually if the region fails. Clients are routed to"
                   + " it.",
+              null),
+          new ReadinessCheck(
+              "fastest-profile",
+              WORTH_KNOWING,
+              "automatic failover uses the fastest timing profile",
+              facts ->
+                  facts.cluster().policy().profile() == TimingProfile.FASTEST
+                          && facts.cluster().policy().automaticFailover()
+                          && facts.cluster().nodes().size() > 1
+                          && !facts.acts().notUs()
+                      ? Stream.of(Hit.everywhere("", ""))
+                      : Stream.empty(),
+              "With the fastest timing profile, a restart of the primary or a short network outage can trigger a failover.",
+              "Set profile to balanced in the policy. It waits for the primary to return, and still fails over at once after a crash if no data can be lost.",
               null),
           new ReadinessCheck(
               "away-from-home",

@@ -13,9 +13,12 @@ import org.failoverdashboard.core.TestCluster;
 import org.failoverdashboard.core.api.Finding;
 import org.failoverdashboard.core.api.PatroniCluster;
 import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.readiness.Inspection.Fact;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.core.readiness.Inspection.Refusal;
+import org.failoverdashboard.regions.api.inventory.Cluster;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,7 @@ final class Answers {
   private static final String NAMES = "ANY 1 (alpha, beta, gamma)";
 
   final TestCluster cluster;
+private TimingProfile profile = TimingProfile.BALANCED;
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
   private final Set<String> missing = new TreeSet<>();
@@ -102,8 +106,24 @@ final class Answers {
     return this;
   }
 
+  Answers profile(TimingProfile chosen) {
+    profile = chosen;
+    return this;
+  }
+
+  Snapshot snapshot() {
+    Snapshot base = cluster.snapshot();
+    Cluster declared = base.observations().cluster();
+    return new Snapshot(
+        base.observations().with(declared.with(profile.applyTo(declared.policy()))),
+        base.diagnosis(),
+        base.votes(),
+        base.circumstances(),
+        base.nowNanos());
+  }
+
   Readiness readiness() {
-    return ReadinessTable.of(cluster.snapshot(), equipment, acts(), Instant.EPOCH);
+    return ReadinessTable.of(snapshot(), equipment, acts(), Instant.EPOCH);
   }
 
   WhoActs acts() {

@@ -16,6 +16,7 @@ import org.failoverdashboard.core.api.PatroniCluster.Member;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.readiness.Inspection.Kind;
 import org.failoverdashboard.regions.api.policy.Response;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,6 +74,7 @@ class ReadinessTableTest {
 
   private static Stream<Case> cases() {
     return Stream.of(
+        new Case(it -> it.profile(TimingProfile.FASTEST), "fastest-profile"),
         new Case(it -> it.lacks("promote", "set-primary-conninfo"), "watched-only"),
         new Case(
             it -> it.says("gamma", Kind.MANAGER, "repmgrd", "its sessions are there", "repmgr"),
@@ -502,7 +504,8 @@ class ReadinessTableTest {
   void readingUnqueriedSettingThrows() {
     Inspection server = healthy().acts().servers().getFirst();
 
-    assertThatThrownBy(() -> server.setting("work_mem")).hasMessageContaining("work_mem is asked");
+    assertThatThrownBy(() -> server.setting("work_mem"))
+        .hasMessageContaining("work_mem is not queried");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package org.failoverdashboard.failover.api;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
@@ -14,4 +15,13 @@ public interface Explanations {
 
   /** Predicts the decision for each cluster with a node in the region, if the region failed now. */
   List<Explanation> regionLost(String region);
+
+  /** Returns the current verdict of a cluster, with its details. */
+  ClusterAssessment assess(ClusterId cluster);
+
+  /**
+   * Assesses every monitored cluster. Considers the circuit breaker only if it has tripped:
+   * predicting that for each cluster would take quadratic time.
+   */
+  Map<ClusterId, ClusterAssessment> assessAll();
 }

@@ -1,18 +1,24 @@
 package org.failoverdashboard.failover.internal;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
 import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.Storm;
 import org.failoverdashboard.core.domain.Quorum;
 import org.failoverdashboard.core.domain.ReadinessRules;
 import org.failoverdashboard.core.domain.RuleTable;
-import org.failoverdashboard.core.supervise.Preflight;
+import org.failoverdashboard.core.readiness.VerdictRules;
 import org.failoverdashboard.core.supervise.fleet.Situation;
+import org.failoverdashboard.failover.api.ClusterAssessment;
 import org.failoverdashboard.failover.api.Explanation;
 import org.failoverdashboard.failover.api.Explanations;
+import org.failoverdashboard.failover.internal.readiness.ReadinessWatch;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
@@ -21,7 +27,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 final class Explainer implements Explanations {
   private final ClusterWatches watches;
   private final Situation situation;
-  private final Preflight preflight;
+  private final ReadinessWatch preflight;
   private final Optional<String> controlRegion;
 
   /**
@@ -30,7 +36,7 @@ final class Explainer implements Explanations {
   Explainer(
       ClusterWatches watches,
       Situation situation,
-      Preflight preflight,
+      ReadinessWatch preflight,
       Optional<String> controlRegion) {
     this.controlRegion = controlRegion;
     this.watches = watches;
@@ -47,6 +53,38 @@ final class Explainer implements Explanations {
                 seen.observations().cluster(),
                 true,
                 situation.ifPrimaryLost(seen).ifLeading().ifPrimaryDied()));
+  }
+
+  @Override
+  public ClusterAssessment assess(ClusterId cluster) {
+    return watches
+        .cluster(cluster)
+        .map(seen ->
+            assess(
+                seen.diagnosis().kind().takesWrites()
+                    ? situation.ifPrimaryLost(seen)
+                    : situation.snapshot(seen)))
+        .orElse(ClusterAssessment.PENDING);
+  }
+
+  private ClusterAssessment assess(Snapshot snapshot) {
+    Snapshot now = snapshot.ifLeading();
+    Cluster cluster = now.observations().cluster();
+    Readiness readiness = preflight.of(cluster.id()).orElse(null);
+    Explanation predicted = explanation(cluster, true, now.ifPrimaryDied());
+    FailoverVerdict verdict = VerdictRules.of(now, readiness, predicted.decision());
+    boolean hypothetical =
+        verdict.state() == FailoverState.READY || verdict.state() == FailoverState.NOT_READY;
+    return new ClusterAssessment(verdict, readiness, hypothetical ? predicted : null);
+  }
+
+  @Override
+  public Map<ClusterId, ClusterAssessment> assessAll() {
+    return watches.all().stream()
+        .collect(
+            Collectors.toMap(
+                seen -> seen.observations().cluster().id(),
+                seen -> assess(situation.routine(seen))));
   }
 
   private Explanation explanation(Cluster cluster, boolean losesPrimary, Snapshot supposed) {

@@ -52,6 +52,11 @@ public record ClusterStatus(
       return new Ready(
           found.ready(), found.needsSomebody(), found.watchedOnly(), found.findings().size());
     }
+
+    /** The checks do not run during an outage, so their last result must not claim readiness. */
+    private Ready given(Diagnosis.Kind diagnosis) {
+      return new Ready(now && !diagnosis.lost(), needsSomebody, watchedOnly, findings);
+    }
   }
 
   public ClusterStatus {
@@ -70,7 +75,7 @@ public record ClusterStatus(
         view.tags(),
         view.since(),
         view.nodes().stream().map(NodeStatus::of).toList(),
-        readiness);
+        readiness == null ? null : readiness.given(view.diagnosis().kind()));
   }
 
   private static @Nullable String primary(ClusterView view) {

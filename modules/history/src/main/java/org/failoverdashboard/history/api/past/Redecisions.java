@@ -12,4 +12,11 @@ public interface Redecisions {
    * @throws HistoryUnavailableException when the control database does not answer
    */
   Redecision redecide(String cluster, Instant from, Instant to, UnaryOperator<Policy> changed);
+
+  /**
+   * Compares the timing profiles on the newest 2,000 decisions recorded since that time.
+   *
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
+  ProfileComparison compareProfiles(String cluster, Instant since);
 }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Redecider {
   /** Twice the longest pause between two records of one trouble. */
-  private static final Duration ENDED_AFTER = Duration.ofMinutes(2);
+  static final Duration ENDED_AFTER = Duration.ofMinutes(2);
 
   private final UnaryOperator<Policy> changed;
   private final List<Step> steps = new ArrayList<>();
@@ -99,7 +99,7 @@ public final class Redecider {
     return before != null && event.at().isAfter(before.plus(ENDED_AFTER));
   }
 
-  private static Optional<Snapshot> snapshot(DomainEvent event) {
+  static Optional<Snapshot> snapshot(DomainEvent event) {
     try {
       return event.payload().get("snapshot") instanceof Map<?, ?> snapshot
           ? Optional.of(SnapshotPayload.read(snapshot))
@@ -111,7 +111,7 @@ public final class Redecider {
 
   private Step step(DomainEvent event, Snapshot snapshot) {
     String observer = event.actor().name();
-    Snapshot other = under(snapshot, observer);
+    Snapshot other = under(snapshot, observer, changed);
     Decision decided = snapshot.decide();
     Decision otherwise = other.decide();
     return new Step(
@@ -126,7 +126,7 @@ public final class Redecider {
   }
 
   /** What was observed stays; what it means, and what is done about it, is the policy's. */
-  private Snapshot under(Snapshot snapshot, String observer) {
+  static Snapshot under(Snapshot snapshot, String observer, UnaryOperator<Policy> changed) {
     Cluster cluster = snapshot.observations().cluster();
     Policy policy = changed.apply(cluster.policy());
     ClusterObservations seen = snapshot.observations().with(cluster.with(policy));

@@ -5,9 +5,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
+import org.failoverdashboard.history.api.past.ProfileComparison;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecisions;
 import org.failoverdashboard.history.domain.events.StoredEvent;
+import org.failoverdashboard.history.domain.past.ProfileReplay;
 import org.failoverdashboard.history.domain.past.Redecider;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
@@ -46,5 +48,21 @@ public final class StoredRedecisions implements Redecisions {
     } catch (SQLException e) {
       throw new HistoryUnavailableException(e);
     }
+  }
+
+  @Override
+  public ProfileComparison compareProfiles(String cluster, Instant since) {
+    return permits.with(() -> {
+      try {
+        List<StoredEvent> found =
+            reader.latestConsidered(DomainEvent.viewStream(cluster), since, MOST + 1);
+        List<StoredEvent> oldestFirst = found.subList(0, Math.min(MOST, found.size())).reversed();
+        return ProfileReplay.compare(
+            () -> oldestFirst.stream().map(it -> it.content().toDomainEvent()).iterator(),
+            found.size() <= MOST);
+      } catch (SQLException e) {
+        throw new HistoryUnavailableException(e);
+      }
+    });
   }
 }

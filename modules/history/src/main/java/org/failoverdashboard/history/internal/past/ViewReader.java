@@ -105,6 +105,17 @@ public final class ViewReader {
         limit);
   }
 
+  /** Returns the recorded decisions since that time, newest first. */
+  List<StoredEvent> latestConsidered(String stream, Instant since, int limit) throws SQLException {
+    return read(
+        EventReader.SELECT
+            + "where type = 'cluster.considered' and stream = ? and at >= ?"
+            + " order by at desc, position desc limit ?",
+        stream,
+        since,
+        limit);
+  }
+
   /**
    * From when on views are complete: when the first was recorded, or until when retention has let
    * them go; empty before there is one.

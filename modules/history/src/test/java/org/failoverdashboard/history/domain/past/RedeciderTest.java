@@ -1,5 +1,8 @@
 package org.failoverdashboard.history.domain.past;
 
+import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
+import org.failoverdashboard.history.api.past.ProfileComparison;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -132,7 +135,23 @@ class RedeciderTest {
     assertThat(none.steps()).isEmpty();
   }
 
-  private Redecision redecide(PolicyForm form) {
+  @Test void outageSurvivedUnderBalancedCountsAsFailoverUnderFastest() { Policy policy = profile(TimingProfile.BALANCED);
+silent(0, 100, policy); silent(800, 900, policy); over(1_500, policy);
+silent(10_000, 100, policy); over(10_200, policy);
+
+assertThat(ProfileReplay.compare(events, true)).isEqualTo(new ProfileComparison(2, true, List.of(new ProfileOutcome("balanced", 0, 2, 0), new ProfileOutcome("fastest", 1, 1, 0)))); }
+
+@Test void failoverUnderFastestLeavesBalancedUndetermined() { silent(0, 900, profile(TimingProfile.FASTEST));
+
+assertThat(ProfileReplay.compare(events, true).profiles()).containsExactly(new ProfileOutcome("balanced", 0, 0, 1), new ProfileOutcome("fastest", 1, 0, 0)); }
+
+@Test void waitEndingBetweenTwoRecordsIsUndetermined() { silent(0, 100, profile(TimingProfile.BALANCED)); over(800, profile(TimingProfile.BALANCED));
+
+assertThat(ProfileReplay.compare(events, true).profiles()).containsExactly(new ProfileOutcome("balanced", 0, 1, 0), new ProfileOutcome("fastest", 0, 0, 1)); }
+
+private static Policy profile(TimingProfile profile) { return profile.applyTo(LOSING).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, "fail_over"); }
+
+private Redecision redecide(PolicyForm form) {
     return Redecider.redecide(events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
   }
 
@@ -181,7 +200,7 @@ class RedeciderTest {
   }
 
   private static DomainEvent event(long ms, String rule, Map<String, Object> snapshot) {
-    Map<String, Object> payload = Map.of("rule", rule, "snapshot", snapshot);
+    Map<String, Object> payload = Map.of("rule", rule, "outcome", rule.equals("primary-dead") ? "FAIL_OVER" : "WATCH", "snapshot", snapshot);
     return new DomainEvent(
         new UUID(3, ms),
         DomainEvent.viewStream("orders"),

@@ -1,0 +1,132 @@
+package org.failoverdashboard.core.readiness;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.failoverdashboard.core.api.Decision;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.api.Finding;
+import org.failoverdashboard.core.api.Outcome;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.domain.RuleTable;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the current state, the predicted decision and the readiness findings into one verdict.
+ *
+ * <p>Invariant: the verdict is {@code READY} only if all three agree. The findings can be half a
+ * minute old, so they never suffice alone.
+ */
+public final class VerdictRules {
+  private VerdictRules() {}
+
+  /**
+   * Returns the verdict for a cluster.
+   *
+   * @param now its current state, as the leader instance would see it
+   * @param readiness the latest checks; null before the first
+   * @param predicted the decision if the primary crashed now
+   */
+  public static FailoverVerdict of(
+      Snapshot now, @Nullable Readiness readiness, Decision predicted) {
+    if (readiness != null && readiness.watchedOnly()) {
+      return new FailoverVerdict(
+          FailoverState.MONITOR_ONLY,
+          firstBlocker(readiness).orElse("Another system manages this cluster."));
+    }
+    if (now.circumstances().failoverRunning() || !now.diagnosis().kind().takesWrites()) {
+      return duringOutage(now);
+    }
+    if (readiness == null) {
+      return new FailoverVerdict(FailoverState.CHECKING, "The readiness checks have not run yet.");
+    }
+    Snapshot crashed = now.ifPrimaryDied();
+    Optional<Duration> delay = RuleTable.failsOverIn(crashed, predicted);
+    Optional<String> blocker = firstBlocker(readiness);
+    if (blocker.isPresent()) {
+      return new FailoverVerdict(FailoverState.NOT_READY, blocker.get());
+    }
+    if (predicted.first().isEmpty()
+        || (predicted.outcome() != Outcome.FAIL_OVER && delay.isEmpty())) {
+      return new FailoverVerdict(
+          FailoverState.NOT_READY,
+          "Automatic failover would be refused: " + RuleTable.lasting(crashed, predicted).reason());
+    }
+    return new FailoverVerdict(
+        FailoverState.READY,
+        "If the primary fails, %s will be promoted automatically."
+            .formatted(predicted.first().orElseThrow().node().name()),
+        delay.map(Duration::toMillis).orElse(null));
+  }
+
+  private static Optional<String> firstBlocker(Readiness readiness) {
+    return readiness.unmet().stream().map(Finding::consequence).findFirst();
+  }
+
+  /** Reports what the supervisor does. It attempts a failover regardless of the findings. */
+  public static FailoverVerdict duringOutage(Snapshot now) {
+    if (now.circumstances().failoverRunning()) {
+      return new FailoverVerdict(FailoverState.IN_PROGRESS, "A failover or switchover is running.");
+    }
+    Decision decision = now.decide();
+    return switch (decision.outcome()) {
+      case FAIL_OVER, SWITCH_OVER, ADOPT, FENCE, RELEASE ->
+          new FailoverVerdict(FailoverState.IN_PROGRESS, decision.reason());
+      case REFUSE ->
+          RuleTable.failsOverIn(now, decision)
+              .map(delay ->
+                  new FailoverVerdict(FailoverState.WAITING, decision.reason(), delay.toMillis()))
+              .orElseGet(() ->
+                  new FailoverVerdict(
+                      FailoverState.ACTION_REQUIRED, RuleTable.lasting(now, decision).reason()));
+      case ASK_WITNESSES -> suspected(now, decision);
+      case WATCH, NOTHING ->
+          new FailoverVerdict(withoutAction(now.diagnosis().kind()), decision.reason());
+    };
+  }
+
+  private static FailoverState withoutAction(Diagnosis.Kind kind) {
+    if (kind.lost() || kind == Diagnosis.Kind.PRIMARY_REJECTING) {
+      return FailoverState.UNCONFIRMED;
+    }
+    if (kind == Diagnosis.Kind.FOLLOWING) {
+      return FailoverState.MONITOR_ONLY;
+    }
+    return kind == Diagnosis.Kind.UNKNOWN ? FailoverState.CHECKING : FailoverState.ACTION_REQUIRED;
+  }
+
+  /** Counts down only if a failover would follow once the standbys confirm the failure. */
+  private static FailoverVerdict suspected(Snapshot now, Decision decision) {
+    long timeoutMs =
+        now.observations().primary().map(primary -> remainingMs(now, primary)).orElse(0L);
+    Snapshot confirmed = now.ifPrimaryDied();
+    Decision then = confirmed.decide();
+    Optional<Duration> delay =
+        then.outcome() == Outcome.FAIL_OVER
+            ? Optional.of(Duration.ZERO)
+            : RuleTable.failsOverIn(confirmed, then);
+    return timeoutMs > 0 && delay.isPresent()
+        ? new FailoverVerdict(
+            FailoverState.WAITING, decision.reason(), Math.max(timeoutMs, delay.get().toMillis()))
+        : new FailoverVerdict(FailoverState.UNCONFIRMED, decision.reason());
+  }
+
+  /**
+   * Returns the rest of the silence limit; 0 for failures that time cannot confirm, such as an
+   * untrusted certificate.
+   */
+  private static long remainingMs(Snapshot now, NodeObservations primary) {
+    if (primary
+        .failure()
+        .filter(it -> it.kind().meaning() != FailureKind.Meaning.UNKNOWN)
+        .isEmpty()) {
+      return 0;
+    }
+    long elapsed = now.nowNanos() - primary.unusableSince().orElse(now.nowNanos());
+    return now.observations().cluster().policy().silenceLimit().minusNanos(elapsed).toMillis();
+  }
+}

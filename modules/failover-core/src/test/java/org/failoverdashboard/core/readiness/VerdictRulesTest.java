@@ -1,0 +1,110 @@
+package org.failoverdashboard.core.readiness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.failoverdashboard.core.TestCluster;
+import org.failoverdashboard.core.api.Circumstances;
+import org.failoverdashboard.core.api.FailoverVerdict;
+import org.failoverdashboard.core.api.FailoverVerdict.FailoverState;
+import org.failoverdashboard.core.api.Readiness;
+import org.failoverdashboard.core.api.Snapshot;
+import org.failoverdashboard.core.domain.ReadinessRules;
+import org.failoverdashboard.monitoring.api.observations.Diagnosis;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
+import org.junit.jupiter.api.Test;
+
+class VerdictRulesTest {
+  private static FailoverVerdict verdict(TestCluster cluster) {
+    return verdict(cluster, Readiness.CLEAR);
+  }
+
+  private static FailoverVerdict verdict(TestCluster cluster, Readiness checks) {
+    Snapshot now = new Answers(cluster).snapshot();
+    return VerdictRules.of(now, checks, ReadinessRules.promise(now.ifPrimaryDied(), checks));
+  }
+
+  private static TestCluster coolingDown(TestCluster cluster) {
+    return cluster.circumstances(
+        _ -> new Circumstances(true, true, false, Duration.ofHours(1), Duration.ZERO, null, null));
+  }
+
+  private static TestCluster suspected(FailureKind failure) {
+    return TestCluster.healthy()
+        .fails("alpha", failure)
+        .diagnosed(Diagnosis.Kind.PRIMARY_SUSPECTED);
+  }
+
+  @Test
+  void healthyClusterIsReadyEvenWithProfileAdvice() {
+    Readiness checks =
+        new Answers(TestCluster.healthy()).profile(TimingProfile.FASTEST).readiness();
+    assertThat(checks.findings()).hasSize(1);
+    assertThat(checks.needsSomebody()).isFalse();
+    assertThat(verdict(TestCluster.healthy(), checks))
+        .isEqualTo(
+            new FailoverVerdict(
+                FailoverState.READY, "If the primary fails, beta will be promoted automatically."));
+  }
+
+  @Test
+  void currentRefusalOverridesCleanCachedChecks() {
+    assertThat(verdict(TestCluster.healthy().refuses("beta").refuses("gamma")).state())
+        .isEqualTo(FailoverState.NOT_READY);
+  }
+
+  @Test
+  void blockingFindingOverridesPredictedFailover() {
+    Readiness checks = new Answers(TestCluster.healthy()).lacks("promote").readiness();
+    assertThat(verdict(TestCluster.healthy(), checks).state()).isEqualTo(FailoverState.NOT_READY);
+  }
+
+  @Test
+  void lostPrimaryIsNeverReady() {
+    assertThat(verdict(TestCluster.dead()).state()).isEqualTo(FailoverState.IN_PROGRESS);
+    assertThat(verdict(TestCluster.dead().paused()).state())
+        .isEqualTo(FailoverState.ACTION_REQUIRED);
+  }
+
+  @Test
+  void runningFailoverIsInProgressAfterPromotion() {
+    assertThat(verdict(TestCluster.healthy().failoverRunning()).state())
+        .isEqualTo(FailoverState.IN_PROGRESS);
+  }
+
+  @Test
+  void coolDownCountsDownWithoutNeedingOperator() {
+    FailoverVerdict waiting = verdict(coolingDown(TestCluster.dead()));
+    assertThat(waiting.state()).isEqualTo(FailoverState.WAITING);
+    assertThat(waiting.actsInMs()).isPositive();
+    assertThat(verdict(coolingDown(TestCluster.healthy())).state()).isEqualTo(FailoverState.READY);
+  }
+
+  @Test
+  void noCountdownIfRefusalFollowsDelay() {
+    assertThat(verdict(coolingDown(TestCluster.dead().refuses("beta").refuses("gamma"))).state())
+        .isEqualTo(FailoverState.ACTION_REQUIRED);
+  }
+
+  @Test
+  void unresponsivePrimaryCountsDownToSilenceLimit() {
+    FailoverVerdict waiting = verdict(suspected(FailureKind.TIMED_OUT));
+    assertThat(waiting.state()).isEqualTo(FailoverState.WAITING);
+    assertThat(waiting.actsInMs()).isBetween(1L, 3_000L);
+  }
+
+  @Test
+  void suspicionThatCannotCauseFailoverHasNoCountdown() {
+    assertThat(verdict(suspected(FailureKind.UNTRUSTED)).state())
+        .isEqualTo(FailoverState.UNCONFIRMED);
+    assertThat(verdict(suspected(FailureKind.TIMED_OUT).paused()).state())
+        .isEqualTo(FailoverState.UNCONFIRMED);
+  }
+
+  @Test
+  void externallyManagedClusterIsMonitorOnly() {
+    assertThat(verdict(TestCluster.dead(), Readiness.CLEAR.asWatchedOnly()).state())
+        .isEqualTo(FailoverState.MONITOR_ONLY);
+  }
+}
