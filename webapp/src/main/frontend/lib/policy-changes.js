@@ -1,21 +1,24 @@
-// The values of a policy that can be tried on recorded history, and what of them somebody filled in. Pure.
+// The policy fields that can be changed when replaying recorded decisions. Pure.
 
-const YES_NO = [["", "as it was"], ["true", "on"], ["false", "off"]];
-const RESPONSES = [["", "as it was"], ["alert", "ask an operator"], ["fail_over", "fail over"]];
+const YES_NO = [["", "unchanged"], ["true", "on"], ["false", "off"]];
+const RESPONSES = [["", "unchanged"], ["alert", "alert"], ["fail_over", "fail over"]];
 
 /** Name, label, and what there is to choose from; without choices a number, or region codes. */
 export const FIELDS = [
   ["automatic_failover", "Automatic failover", YES_NO],
-  ["silence_limit_ms", "Silent primary is dead after, in ms"],
-  ["observers_required", "Observers that must agree"],
-  ["max_loss_bytes", "May lose at most, in bytes"],
-  ["cool_down_ms", "Cool-down after a failover, in ms"],
+  ["profile", "Timing profile", [["", "unchanged"], ["balanced", "balanced"], ["fastest", "fastest"]]],
+  ["silence_limit_ms", "Unresponsive timeout (ms)"],
+  ["shutdown_grace_ms", "Shutdown grace period (ms)"],
+  ["data_loss_delay_ms", "Data loss delay (ms)"],
+  ["observers_required", "Instances that must agree"],
+  ["max_loss_bytes", "Maximum data loss (bytes)"],
+  ["cool_down_ms", "Cool-down (ms)"],
   ["on_writes_stalled", "When writes stall", RESPONSES],
-  ["on_silence_without_quorum", "Silence without a quorum", RESPONSES],
-  ["region_order", "Regions preferred, divided by commas"],
+  ["on_silence_without_quorum", "Unresponsive primary without a quorum", RESPONSES],
+  ["region_order", "Preferred regions (comma-separated)"],
 ];
 
-/** @param data tells by get(name) what was filled in; what is no number is kept as it is, to be refused with a reason */
+/** Reads the filled-in fields from form data. Invalid numbers are passed on, so that the server reports the error. */
 export function changes(data) {
   const policy = {};
   for (const [name, , choices] of FIELDS) {

@@ -1,7 +1,8 @@
-// One cluster: who replicates to whom, how far each node is, what would happen, what is allowed, what happened.
+// The cluster page: verdict, topology, nodes, metrics, policy and events.
 
 import { moment as clockNow, soon, start } from "../frame/frame.js";
-import { deeds } from "../lib/deeds.js";
+import { Assessment } from "../lib/assessment.js";
+import { deeds, firstDeed } from "../lib/deeds.js";
 import { h, on, place, show } from "../lib/dom.js";
 import { moment, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
@@ -27,13 +28,14 @@ import { readiness } from "../parts/readiness.js";
 import { tags } from "../parts/tags.js";
 import { topology } from "../parts/topology.js";
 import { end } from "../parts/switched-off.js";
-import { explained, WhatIf } from "../parts/what-if.js";
+import { verdict } from "../parts/verdict.js";
+import { explained } from "../parts/what-if.js";
 
 const name = subject();
 const then = asOf();
 /** What charts show before the moment of the page. */
 const TEN_MINUTES_MS = 600_000;
-/** After a question that was not answered. */
+/** Retry delay after a failed request. */
 const AGAIN_MS = 5_000;
 const WRITERS = new Set(["PRIMARY", "STRAY", "FENCED"]);
 let latest = null;
@@ -43,6 +45,8 @@ const ranges = new RangeCharts(place("ranges"), { own: () => (latest ? ordered(l
 const appointments = then ? null : new Appointments(place("appointments"), name, soon);
 const past = then ? null : new Past(`cluster:${name}`, soon);
 const pace = new Pace();
+const assessment = new Assessment(() => ask(`/clusters/${encodeURIComponent(name)}/readiness`), soon);
+let renderedItem = null;
 let declared = null;
 /** The epoch in which that was asked for; null to ask again. */
 let declaredIn = null;
@@ -54,7 +58,8 @@ let fleet = [];
 function draw(state, now) {
   const cluster = state.clusters.find((each) => each.name === name);
   if (!cluster) {
-    show(place("evidence"), then ? "This cluster was not watched then." : "This cluster is not watched any more.");
+    show(place("evidence"), then ? "This cluster was not monitored at that time." : "This cluster is no longer monitored.");
+    show(place("verdict"));
     return;
   }
   latest = cluster;
@@ -65,7 +70,9 @@ function draw(state, now) {
   sample(cluster, state, now);
   ranges.draw(state.clusters);
   appointments?.draw(state, now);
-  const look = clusterLook(cluster);
+  if (!then) drawVerdict(cluster);
+  // The heading shows health only; readiness belongs to the verdict.
+  const look = clusterLook({ ...cluster, readiness: null });
   show(place("badges"), cluster.paused && look !== PAUSED && badge(PAUSED), badge(look));
   show(place("tags"), tags(cluster.tags));
   show(place("term"), `term ${cluster.term} · ${plural(cluster.nodes.length, "node")}`);
@@ -129,12 +136,12 @@ function sample(cluster, state, now) {
   if (due.missed) catchUp();
 }
 
-/** Charts go on with what the server kept of the time before; without it they begin now, or have a gap. */
+/** Fills the charts with the server's recent samples. */
 function catchUp() {
   fill(`/clusters/${encodeURIComponent(name)}/samples`, (kept) => kept);
 }
 
-/** Asks until the program can answer: it may have only just come back. */
+/** Retries, because the server may still be starting. */
 function fill(address, samples) {
   ask(address).then((answer) => charts.fill(samples(answer)), ({ status }) => {
     if (status !== 0 && status !== 429 && status < 500) return;
@@ -147,7 +154,7 @@ start({ draw });
 startAlerts(asked);
 if (then?.ms) before();
 else if (then) show(place("charts"));
-else now();
+else catchUp();
 
 /** Every change of the inventory begins an epoch, and may be one of the policy. */
 function declare(epoch) {
@@ -164,14 +171,18 @@ function declare(epoch) {
   });
 }
 
-/** What is asked of the present alone. */
-function now() {
-  new WhatIf(`/clusters/${encodeURIComponent(name)}/explain`, place("what-if"), explained);
-  new WhatIf(`/clusters/${encodeURIComponent(name)}/readiness`, place("readiness"), readiness);
-  catchUp();
+/** Renders the verdict and its details from one response, so that they cannot disagree. */
+function drawVerdict(cluster) {
+  const { item, error, ageMs } = assessment.current(cluster, document.body.classList.contains("frozen"));
+  show(place("verdict"), item ? verdict(item, ageMs, mayAct(name) ? firstDeed(cluster) : null) : h("p", { class: "quiet" }, error ?? "Checking …"));
+  place("what-if-details").hidden = !item?.explanation;
+  if (item === renderedItem) return;
+  renderedItem = item;
+  show(place("what-if"), item?.explanation && explained(item.explanation));
+  if (item) show(place("readiness"), readiness(item));
 }
 
-/** What samples tell of the time before that moment. */
+/** Loads the samples that precede the displayed past time. */
 function before() {
   const from = new Date(then.ms - TEN_MINUTES_MS).toISOString();
   const to = new Date(then.ms).toISOString();

@@ -1,43 +1,47 @@
-// What a cluster's owner wants done, and when.
+// Read-only view of a cluster's policy.
 
 import { h } from "../lib/dom.js";
 import { bytes, duration, plural } from "../lib/format.js";
 import { path } from "../lib/links.js";
 import { mayChange } from "../lib/rights.js";
 
-const kept = (days) => (days === 0 ? "as long as all others" : `at least ${plural(days, "day")}`);
+const kept = (days) => (days === 0 ? "installation default" : `at least ${plural(days, "day")}`);
 
 const KNOWN = {
-  automatic_failover: ["Automatic failover", (value) => (value ? "on" : "off: an operator decides")],
-  silence_limit_ms: ["Silent primary is dead after", duration],
-  observers_required: ["Observers that must agree", (value) => plural(value, "observer")],
-  max_loss_bytes: ["May lose at most", (value) => (value === 0 ? "nothing" : bytes(value))],
-  cool_down_ms: ["Cool-down after a failover", duration],
-  warm_up_ms: ["Warm-up after a start", duration],
-  probe_interval_ms: ["Probed every", duration],
-  lag_warning_ms: ["Shown as lagging from", duration],
-  region_order: ["Regions preferred", (value) => (value.length === 0 ? "none before another" : value.join(", "))],
-  home: ["Primary away from the preferred region", (value) => ({ never: "stays there", ask: "somebody is asked" })[value] ?? `goes back between ${value.replace("-", " and ")} UTC`],
-  write_probe_interval_ms: ["Writes are tried every", duration],
-  write_stall_limit_ms: ["Writes are stalled after", duration],
+  automatic_failover: ["Automatic failover", (value) => (value ? "on" : "off")],
+  profile: ["Timing profile", String],
+  shutdown_grace_ms: ["Shutdown grace period", duration],
+  data_loss_delay_ms: ["Data loss delay", duration],
+  silence_limit_ms: ["Unresponsive timeout", duration],
+  observers_required: ["Instances that must agree", (value) => plural(value, "instance")],
+  max_loss_bytes: ["Maximum data loss", (value) => (value === 0 ? "none" : bytes(value))],
+  cool_down_ms: ["Cool-down", duration],
+  warm_up_ms: ["Warm-up", duration],
+  probe_interval_ms: ["Probe interval", duration],
+  lag_warning_ms: ["Lag warning", duration],
+  region_order: ["Preferred regions", (value) => (value.length === 0 ? "no preference" : value.join(", "))],
+  home: ["Failback", (value) => ({ never: "never", ask: "suggest only" })[value] ?? `between ${value.replace("-", " and ")} UTC`],
+  write_probe_interval_ms: ["Write probe interval", duration],
+  write_stall_limit_ms: ["Write stall limit", duration],
   on_writes_stalled: ["When writes stall", (value) => (value === "fail_over" ? "fail over" : "alert")],
-  on_silence_without_quorum: ["Silence without a quorum", (value) => (value === "fail_over" ? "fail over" : "ask an operator")],
+  on_silence_without_quorum: ["Unresponsive primary without a quorum", (value) => (value === "fail_over" ? "fail over" : "alert")],
   drills_allowed: ["Drills", (value) => (value ? "allowed" : "not allowed")],
-  approval_required: ["Forced failover that can lose data", (value) => (value ? "waits for a second person; automatic failover does not" : "waits for nobody")],
-  approval_minutes: ["An approval is waited for", (value) => plural(value, "minute")],
-  objective_percent: ["Should take writes", (value) => `${value} % of the time`],
-  keep_raw_days: ["Samples are kept", kept],
-  keep_minutes_days: ["Minutes of samples are kept", kept],
-  keep_hours_days: ["Hours of samples are kept", kept],
-  slot_limit_bytes: ["A slot without its standby keeps", (value) => (value === 0 ? "any amount of WAL" : `${bytes(value)} of WAL`)],
+  approval_required: ["Manual failover that may lose data", (value) => (value ? "requires approval" : "no approval required")],
+  approval_minutes: ["Approval timeout", (value) => plural(value, "minute")],
+  objective_percent: ["Availability objective", (value) => `${value} % of the time`],
+  keep_raw_days: ["Raw sample retention", kept],
+  keep_minutes_days: ["Per-minute sample retention", kept],
+  keep_hours_days: ["Hourly sample retention", kept],
+  slot_limit_bytes: ["Slot limit", (value) => (value === 0 ? "no limit" : `${bytes(value)} of WAL`)],
 };
 
 export const policy = (declared, cluster) => [
-  ...Object.entries(declared)
+  ...Object.keys({ ...KNOWN, ...declared })
+    .map((name) => [name, declared[name] ?? null])
     .filter(([, value]) => value !== null)
     .map(([name, value]) => {
-      const [words, told] = KNOWN[name] ?? [name.replaceAll("_", " "), String];
-      return h("div", { "data-key": name }, h("dt", null, words), h("dd", null, told(value)));
+      const [words, format] = KNOWN[name] ?? [name.replaceAll("_", " "), String];
+      return h("div", { "data-key": name }, h("dt", null, words), h("dd", null, format(value)));
     }),
   mayChange(cluster) && h("div", { "data-key": "edit" }, h("dt", null, h("a", { href: path(`/inventory/clusters/${encodeURIComponent(cluster)}`) }, "Edit in the inventory"))),
 ];

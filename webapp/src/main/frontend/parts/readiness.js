@@ -1,56 +1,48 @@
-// Whether the program could act now, and what somebody has to do first: found by trying, without effect.
+// Readiness findings, with links and SQL to fix them.
 
 import { h, on } from "../lib/dom.js";
-import { plural } from "../lib/format.js";
+import { ended, plural } from "../lib/format.js";
 import { badge } from "../lib/icons.js";
 import { clusterPath, path } from "../lib/links.js";
 import { mayAct, mayChange } from "../lib/rights.js";
+import { verdictLook } from "./verdict.js";
 
 const SEVERITY = {
-  FORBIDS_BOTH: { word: "Forbids failover and switchover", icon: "rejecting", tone: "failed" },
-  FORBIDS_FAILOVER: { word: "Forbids automatic failover", icon: "rejecting", tone: "failed" },
-  HOLDS_WRITES_UP: { word: "Holds up all writes", icon: "rejecting", tone: "failed" },
-  FORBIDS_SWITCHOVER: { word: "Forbids a switchover", icon: "warning", tone: "warning" },
-  LONG_WAY_BACK: { word: "Makes the way back long", icon: "lagging", tone: "warning" },
-  WORTH_KNOWING: { word: "Worth knowing", icon: "unknown", tone: "idle" },
+  FORBIDS_BOTH: { word: "Blocks failover and switchover", icon: "rejecting", tone: "failed" },
+  FORBIDS_FAILOVER: { word: "Blocks automatic failover", icon: "rejecting", tone: "failed" },
+  HOLDS_WRITES_UP: { word: "Blocks writes", icon: "rejecting", tone: "failed" },
+  FORBIDS_SWITCHOVER: { word: "Blocks switchover", icon: "warning", tone: "warning" },
+  LONG_WAY_BACK: { word: "Delays rejoin", icon: "lagging", tone: "warning" },
+  WORTH_KNOWING: { word: "Advice", icon: "unknown", tone: "idle" },
 };
 
-/** How ready a cluster is, as a badge. */
-export function readinessLook({ ready, needs_somebody: needs, watched_only: watched }) {
-  if (watched) return { word: "Watched only", icon: "search", tone: "idle" };
-  if (ready === null) return { word: "Being asked", icon: "unknown", tone: "unknown" };
-  if (!ready) return { word: "Could not be failed over now", icon: "rejecting", tone: "failed" };
-  return needs ? { word: "Needs you", icon: "warning", tone: "warning" } : { word: "Could be failed over now", icon: "healthy", tone: "good" };
-}
-
-/** One cluster's readiness, as a part of its page: what was found opens below it. */
+/** The collapsed findings below the verdict on the cluster page. */
 export const readiness = (item) => [
-  h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, summary(item), findings(item, true)),
+  h("details", { "data-key": "readiness", "data-ready": String(item.ready) }, h("summary", null, "Readiness checks", count(item)), findings(item, true)),
 ];
 
-/** One cluster's readiness beside the forms of the inventory, open to all who are to read it before they decide. */
+/** The verdict and expanded findings on the inventory page. */
 export const listed = (item) => [
-  h("p", { "data-key": "state" }, badge(readinessLook(item))),
+  h("p", { "data-key": "state" }, badge(verdictLook(item)), " ", ended(item.verdict.reason)),
   findings(item, false),
 ];
 
-const summary = (item, name) =>
-  h("summary", null, name && h("b", null, `${name} `), badge(readinessLook(item)), h("span", { class: "quiet" }, ` ${item.findings.length === 0 ? "nothing found" : plural(item.findings.length, "finding")}`));
+const count = ({ findings: all, ready }) => h("span", { class: "quiet" }, ready === null ? " not run yet" : ` ${plural(all.length, "finding")} in the last run`);
 
 /** @param forms whether it leads to the forms of the inventory */
 const findings = ({ cluster, findings: all }, forms) =>
   h("ul", { class: "findings", "data-key": "findings" }, all.map((found) => finding(found, help(found, cluster, forms))));
 
-/** The dialogs of a cluster's page that help against what a check found, with the words that lead there. */
+/** Findings that a dialog on the cluster page fixes, with the button label. */
 const DIALOGS = {
-  "commits-wait": ["commit-alone", () => "Go on without a standby …"],
-  "held-elsewhere": ["take-over", () => "Act from here …"],
+  "commits-wait": ["commit-alone", () => "Commit without a standby …"],
+  "held-elsewhere": ["take-over", () => "Take over …"],
   "away-from-home": ["switchover", (node) => `Switch over to ${node} …`],
 };
-/** What the cluster's policy or nodes mend. */
-const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "no-standby", "patroni-undeclared", "patroni-silent", "other-nodes", "too-few-nodes"]);
+/** Findings that are fixed in the inventory. */
+const DECLARED = new Set(["automatic-failover-off", "loss-not-allowed", "silence-waits", "fastest-profile", "no-standby", "patroni-undeclared", "patroni-silent", "other-nodes", "too-few-nodes"]);
 
-/** The way to what can be done here about a finding; false where that is nothing, or not for the reader. */
+/** Returns a link to the fix; false if there is none or the user lacks the permission. */
 function help({ check, node }, cluster, forms) {
   const inventory = `/inventory/clusters/${encodeURIComponent(cluster)}`;
   if (Object.hasOwn(DIALOGS, check)) {
@@ -58,7 +50,7 @@ function help({ check, node }, cluster, forms) {
     return mayAct(cluster) && way(`${clusterPath(cluster)}?do=${does}${node ? `&node=${encodeURIComponent(node)}` : ""}`, word(node));
   }
   if (!forms || !mayChange(cluster)) return false;
-  if (check === "password-refused") return way(path(`${inventory}/nodes/${encodeURIComponent(node)}`), `Give ${node} another password …`);
+  if (check === "password-refused") return way(path(`${inventory}/nodes/${encodeURIComponent(node)}`), `Update the password of ${node} …`);
   return DECLARED.has(check) && way(path(inventory), "Change it in the inventory …");
 }
 
@@ -74,14 +66,15 @@ const finding = ({ check, severity, node, consequence, remedy, statement }, help
     helps,
   );
 
-/** All clusters, those that need somebody first. */
+/** All clusters, most urgent first. */
 export const fleet = ({ items, sentence }) => [
   h("p", { class: "sentence", "data-key": "sentence", role: "status" }, sentence),
   ...items.map((item) =>
     h(
       "details",
       { "data-key": item.cluster, "data-cluster": item.cluster, class: "card" },
-      summary(item, item.cluster),
+      h("summary", null, h("b", null, `${item.cluster} `), badge(verdictLook(item)), count(item)),
+      h("p", null, ended(item.verdict.reason)),
       findings(item, true),
       h("p", null, h("a", { class: "button", href: clusterPath(item.cluster) }, `Open ${item.cluster}`)),
     ),
