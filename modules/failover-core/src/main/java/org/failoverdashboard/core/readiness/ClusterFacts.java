@@ -18,7 +18,6 @@ import org.failoverdashboard.monitoring.api.observations.SharedName;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.policy.PolicyField;
 
 /**
  * The input of the readiness checks for one cluster.
@@ -50,24 +49,8 @@ record ClusterFacts(
     return uncuttable.isEmpty() ? all : all.without(uncuttable);
   }
 
-  /** Decides without the profile's delays, which would hide a refusal that follows them. */
   private static Decision ifLost(Snapshot snapshot) {
-    Cluster cluster = snapshot.observations().cluster();
-    Snapshot undelayed =
-        new Snapshot(
-            snapshot
-                .observations()
-                .with(
-                    cluster.with(
-                        cluster
-                            .policy()
-                            .with(PolicyField.DATA_LOSS_DELAY_MS, 0L)
-                            .with(PolicyField.SHUTDOWN_GRACE_MS, 0L))),
-            snapshot.diagnosis(),
-            snapshot.votes(),
-            snapshot.circumstances(),
-            snapshot.nowNanos());
-    return undelayed.ifLeading().ifAutomatic().ifPrimaryDied().decide();
+    return snapshot.ifLeading().ifAutomatic().ifPrimaryDied().decide();
   }
 
   /**

@@ -60,7 +60,17 @@ public final class VerdictRules {
         FailoverState.READY,
         "If the primary fails, %s will be promoted automatically."
             .formatted(predicted.first().orElseThrow().node().name()),
-        delay.map(Duration::toMillis).orElse(null));
+        delayMs(now, predicted, delay.orElse(Duration.ZERO)));
+  }
+
+  /** The data loss guard starts only at a real failure, so a prediction has to add its delay. */
+  private static @Nullable Long delayMs(Snapshot now, Decision predicted, Duration guards) {
+    boolean mayLoseData = predicted.loss() != null && !predicted.loss().isExcluded();
+    long ms =
+        Math.max(
+            guards.toMillis(),
+            mayLoseData ? now.observations().cluster().policy().dataLossDelay().toMillis() : 0);
+    return ms > 0 ? Long.valueOf(ms) : null;
   }
 
   private static Optional<String> firstBlocker(Readiness readiness) {

@@ -27,7 +27,7 @@ final class Answers {
   private static final String NAMES = "ANY 1 (alpha, beta, gamma)";
 
   final TestCluster cluster;
-private TimingProfile profile = TimingProfile.BALANCED;
+  private TimingProfile profile = TimingProfile.BALANCED;
   private final Map<String, List<Fact>> facts = new LinkedHashMap<>();
   private final Map<String, Refusal> refusals = new LinkedHashMap<>();
   private final Set<String> missing = new TreeSet<>();

@@ -83,7 +83,9 @@ class VerdictRulesTest {
 
   @Test
   void noCountdownIfRefusalFollowsDelay() {
-    assertThat(verdict(coolingDown(TestCluster.dead().refuses("beta").refuses("gamma"))).state())
+    assertThat(
+            verdict(coolingDown(TestCluster.dead().neverPromote("beta").neverPromote("gamma")))
+                .state())
         .isEqualTo(FailoverState.ACTION_REQUIRED);
   }
 
@@ -106,5 +108,13 @@ class VerdictRulesTest {
   void externallyManagedClusterIsMonitorOnly() {
     assertThat(verdict(TestCluster.dead(), Readiness.CLEAR.asWatchedOnly()).state())
         .isEqualTo(FailoverState.MONITOR_ONLY);
+  }
+
+  @Test
+  void asynchronousClusterIsReadyWithDataLossDelay() {
+    FailoverVerdict ready =
+        verdict(TestCluster.healthy().synchronous("").writes("alpha", 1000).maxLossBytes(1000));
+    assertThat(ready.state()).isEqualTo(FailoverState.READY);
+    assertThat(ready.actsInMs()).isEqualTo(10_000);
   }
 }

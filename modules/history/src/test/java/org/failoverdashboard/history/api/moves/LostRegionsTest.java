@@ -143,7 +143,7 @@ class LostRegionsTest {
   }
 
   @Test
-  void whoeverIsOnlySuspectedWaitsForAMinute() {
+  void unconfirmedFailureCountsAsWaitingForOneMinute() {
     Incident suspected =
         incident(
             "b",
@@ -166,7 +166,7 @@ class LostRegionsTest {
     assertThat(late.clusters())
         .extracting(Member::said)
         .contains(
-            "nobody was promoted, since nothing proved its loss; its first sign: it is silent");
+            "no standby was promoted because the failure was not confirmed; first symptom: it is silent");
   }
 
   @Test

@@ -1,8 +1,5 @@
 package org.failoverdashboard.history.domain.past;
 
-import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
-import org.failoverdashboard.history.api.past.ProfileComparison;
-import org.failoverdashboard.regions.api.policy.TimingProfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -17,6 +14,8 @@ import org.failoverdashboard.core.api.Outcome;
 import org.failoverdashboard.core.api.Snapshot;
 import org.failoverdashboard.core.api.SnapshotPayload;
 import org.failoverdashboard.core.api.Vote;
+import org.failoverdashboard.history.api.past.ProfileComparison;
+import org.failoverdashboard.history.api.past.ProfileComparison.ProfileOutcome;
 import org.failoverdashboard.history.api.past.Redecision;
 import org.failoverdashboard.history.api.past.Redecision.Step;
 import org.failoverdashboard.history.domain.events.PayloadJson;
@@ -38,6 +37,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
+import org.failoverdashboard.regions.api.policy.TimingProfile;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -135,23 +135,49 @@ class RedeciderTest {
     assertThat(none.steps()).isEmpty();
   }
 
-  @Test void outageSurvivedUnderBalancedCountsAsFailoverUnderFastest() { Policy policy = profile(TimingProfile.BALANCED);
-silent(0, 100, policy); silent(800, 900, policy); over(1_500, policy);
-silent(10_000, 100, policy); over(10_200, policy);
+  @Test
+  void outageSurvivedUnderBalancedCountsAsFailoverUnderFastest() {
+    Policy policy = profile(TimingProfile.BALANCED);
+    silent(0, 100, policy);
+    silent(800, 900, policy);
+    over(1_500, policy);
+    silent(10_000, 100, policy);
+    over(10_200, policy);
 
-assertThat(ProfileReplay.compare(events, true)).isEqualTo(new ProfileComparison(2, true, List.of(new ProfileOutcome("balanced", 0, 2, 0), new ProfileOutcome("fastest", 1, 1, 0)))); }
+    assertThat(ProfileReplay.compare(events, true))
+        .isEqualTo(
+            new ProfileComparison(
+                2,
+                true,
+                List.of(
+                    new ProfileOutcome("balanced", 0, 2, 0),
+                    new ProfileOutcome("fastest", 1, 1, 0))));
+  }
 
-@Test void failoverUnderFastestLeavesBalancedUndetermined() { silent(0, 900, profile(TimingProfile.FASTEST));
+  @Test
+  void failoverUnderFastestLeavesBalancedUndetermined() {
+    silent(0, 900, profile(TimingProfile.FASTEST));
 
-assertThat(ProfileReplay.compare(events, true).profiles()).containsExactly(new ProfileOutcome("balanced", 0, 0, 1), new ProfileOutcome("fastest", 1, 0, 0)); }
+    assertThat(ProfileReplay.compare(events, true).profiles())
+        .containsExactly(
+            new ProfileOutcome("balanced", 0, 0, 1), new ProfileOutcome("fastest", 1, 0, 0));
+  }
 
-@Test void waitEndingBetweenTwoRecordsIsUndetermined() { silent(0, 100, profile(TimingProfile.BALANCED)); over(800, profile(TimingProfile.BALANCED));
+  @Test
+  void waitEndingBetweenTwoRecordsIsUndetermined() {
+    silent(0, 100, profile(TimingProfile.BALANCED));
+    over(800, profile(TimingProfile.BALANCED));
 
-assertThat(ProfileReplay.compare(events, true).profiles()).containsExactly(new ProfileOutcome("balanced", 0, 1, 0), new ProfileOutcome("fastest", 0, 0, 1)); }
+    assertThat(ProfileReplay.compare(events, true).profiles())
+        .containsExactly(
+            new ProfileOutcome("balanced", 0, 1, 0), new ProfileOutcome("fastest", 0, 0, 1));
+  }
 
-private static Policy profile(TimingProfile profile) { return profile.applyTo(LOSING).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, "fail_over"); }
+  private static Policy profile(TimingProfile profile) {
+    return profile.applyTo(LOSING).with(PolicyField.ON_SILENCE_WITHOUT_QUORUM, "fail_over");
+  }
 
-private Redecision redecide(PolicyForm form) {
+  private Redecision redecide(PolicyForm form) {
     return Redecider.redecide(events, then -> form.over(then), BEGIN, BEGIN.plusSeconds(60), true);
   }
 
@@ -200,7 +226,14 @@ private Redecision redecide(PolicyForm form) {
   }
 
   private static DomainEvent event(long ms, String rule, Map<String, Object> snapshot) {
-    Map<String, Object> payload = Map.of("rule", rule, "outcome", rule.equals("primary-dead") ? "FAIL_OVER" : "WATCH", "snapshot", snapshot);
+    Map<String, Object> payload =
+        Map.of(
+            "rule",
+            rule,
+            "outcome",
+            rule.equals("primary-dead") ? "FAIL_OVER" : "WATCH",
+            "snapshot",
+            snapshot);
     return new DomainEvent(
         new UUID(3, ms),
         DomainEvent.viewStream("orders"),
