@@ -16,13 +16,12 @@
     <feature>cdi-4.1</feature>
     <feature>mpConfig-3.1</feature>
     <feature>mpHealth-4.0</feature>
+    <feature>mpJwt-2.1</feature>
+    <feature>jwt-1.0</feature>
     <feature>mpMetrics-5.1</feature>
   </featureManager>
 
-  <!--
-    Nothing reloads in a running server, what runs is what was started; but for what the console changes, which says so
-    further down. Liberty takes the later one of a default and a value.
-  -->
+  <!-- Configuration is not reloaded at runtime, unless the Admin Center include below overrides this default. -->
   <variable name="config.trigger" defaultValue="disabled"/>
 
   <include location="liberty-config/http.xml"/>
@@ -31,17 +30,17 @@
   <include location="liberty-config/read-replica.xml"/>
   <include location="liberty-config/logging.xml"/>
   <include location="liberty-config/microprofile.xml"/>
-  <!-- Where ./failover puts liberty-config/admin-center.xml when FAILOVER_ADMIN_CENTER_PASSWORD switches the console on. -->
+  <!-- The launcher copies liberty-config/admin-center.xml here when FAILOVER_ADMIN_CENTER_PASSWORD is set. -->
   <include location="${server.output.dir}/admin-center.xml" optional="true"/>
-  <!-- The administrator's own file, by a link to their directory: it has the last word (docs/console.md). -->
+  <!-- A link to the administrator's own file, which overrides the files above (docs/console.md). -->
   <include location="${server.output.dir}/conf/server.xml" optional="true"/>
 
-  <!-- Beans are found in the archives that ask for it by a beans.xml: scanning all libraries costs seconds at start. -->
+  <!-- Scan only archives with a beans.xml. Scanning all libraries adds seconds to startup. -->
   <cdi enableImplicitBeanArchives="false"/>
 
   <!--
-    A timer whose call has failed twice, as it may while the control database is away, would rest for five minutes: and with it
-    orders, rejoins and failovers that are to be carried on (Liberty's manual, "Configuring Enterprise JavaBeans timer service").
+    By default a timer that fails twice pauses for five minutes. After a control database outage, that would delay
+    operations, rejoins and resumed failovers (Liberty manual, "Configuring Enterprise JavaBeans timer service").
   -->
   <ejbContainer>
     <timerService nonPersistentRetryInterval="1s"/>

@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<server description="MicroProfile: /health for everybody, /metrics over TLS for whoever has the password of metrics">
+<server description="MicroProfile: public /health, password-protected /metrics over TLS, and JWT verification">
   <variable name="failover.metrics.password" defaultValue=""/>
 
   <!--
-    Liberty itself answers /metrics, and nobody counts wrong passwords there: so it has a user of its own who may do
-    nothing else, and a password that opens nothing else. Without one nobody is let in: Liberty takes no empty password.
+    Liberty serves /metrics itself and does not throttle failed sign-ins, so the endpoint has a dedicated user and password.
+    Liberty rejects empty passwords, so /metrics is closed until one is set.
   -->
   <basicRegistry id="server" realm="failover-dashboard">
     <user name="metrics" password="${failover.metrics.password}"/>
@@ -14,6 +14,22 @@
   </reader-role>
 
   <mpMetrics authentication="true"/>
+
+  <!-- The host of this instance's HTTP port. The launcher sets JWKS_HOST, because failover.http.host may be a wildcard. -->
+  <variable name="jwks.host" defaultValue="127.0.0.1"/>
+
+  <!--
+    Verifies bearer tokens (ADR 17); MicroProfileJwtVerifier calls it through the API of the jwt feature. The durations
+    match TokenKeys. ignoreApplicationAuthMethod="false" keeps /metrics and the Admin Center on their own passwords.
+  -->
+  <mpJwt id="defaultMpJwt"
+         issuer="failover-dashboard"
+         audiences="failover-dashboard"
+         signatureAlgorithm="ES256"
+         jwksUri="http://${jwks.host}:${failover.http.port}/.well-known/jwks.json"
+         tokenAge="10m"
+         clockSkew="30s"
+         ignoreApplicationAuthMethod="false"/>
 
   <!--
     Buckets can be added up over instances, quantiles cannot. MicroProfile Metrics 5.1, "Configuring the statistics of

@@ -411,6 +411,8 @@ public final class LibertyServer implements AutoCloseable {
     environment.put("WLP_OUTPUT_DIR", settings.outputDirectory().toString());
     environment.put("FAILOVER_HTTP_PORT", Integer.toString(settings.httpPort()));
     environment.put("FAILOVER_HTTPS_PORT", Integer.toString(settings.httpsPort()));
+    // MicroProfile JWT fetches the token signing keys from the server itself.
+    environment.put("JWKS_HOST", uri().getHost());
     return environment;
   }
 

@@ -162,12 +162,13 @@ final class ProgramTest {
   }
 
   @Test
-  void isAskedWhereItWasToldToAnswer() {
+  void usesTheConfiguredHostForHealthChecksAndSigningKeys() throws Exception {
     variables.putAll(Map.of("FAILOVER_HTTP_HOST", "127.0.0.2", "HEALTH", "UP"));
 
     try (Program program = start()) {
       program.awaitReady();
       assertThat(program.uri()).hasHost("127.0.0.2");
+      assertThat(told(program)).contains("JWKS_HOST=127.0.0.2");
     }
   }
 

@@ -19,12 +19,14 @@ import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.failoverdashboard.web.ldap.LdapPeople;
 import org.failoverdashboard.web.security.AccessEvents.Rejection;
 
-/** Finds out who sends a request, and lets people in and out. */
+/**
+ * Authenticates requests by password, API key, bearer token or cookie, and signs users in and out.
+ */
 @ApplicationScoped
 public class SignIn {
   private static final Duration ONE_SECOND = Duration.ofSeconds(1);
 
-  /** The longest that browsers take (RFC 6265bis, 5.5). */
+  /** The maximum that browsers accept (RFC 6265bis, 5.5). */
   private static final Duration COOKIE_LIFE = Duration.ofDays(400);
 
   private Identities identities;
@@ -32,6 +34,7 @@ public class SignIn {
   private AccessEvents events;
   private SharedRate rate;
   private BrowserSessions sessions;
+  private MicroProfileJwtVerifier verifier;
   private LdapPeople directory;
   private boolean passwords;
 
@@ -45,6 +48,7 @@ public class SignIn {
       SharedCounts counts,
       AccessEvents events,
       BrowserSessions sessions,
+      MicroProfileJwtVerifier verifier,
       LdapPeople directory,
       @ConfigProperty(name = "failover.limits.requests-per-second", defaultValue = "1000")
           int perSecond,
@@ -55,11 +59,12 @@ public class SignIn {
     this.events = events;
     this.rate = new SharedRate(perSecond, counts, time);
     this.sessions = sessions;
+    this.verifier = verifier;
     this.directory = directory;
     this.passwords = passwords;
   }
 
-  /** Who sends this request, unless they, or their address, send too many. */
+  /** Authenticates a request and applies the rate limit. */
   Answer identify(HttpServletRequest request, HttpServletResponse response) {
     String header = request.getHeader("Authorization");
     if (header != null) {
@@ -73,7 +78,7 @@ public class SignIn {
       }
     }
     if (answer instanceof Answer.Unknown && sessions.forged(request)) {
-      refused("A token that was never one of ours", request);
+      refused("An invalid session token", request);
     }
     return answer;
   }
@@ -85,7 +90,10 @@ public class SignIn {
         : counted(Answer.of(known), request);
   }
 
-  /** A browser keeps no cookie for longer, so each page that is opened begins its time anew. */
+  /**
+   * Authenticates a wall display. Browsers cap cookie lifetimes, so each page load renews the
+   * cookie.
+   */
   private Optional<Identity> screen(HttpServletRequest request, HttpServletResponse response) {
     Optional<String> key = SessionCookies.SCREEN.read(request);
     Optional<Identity> who = key.flatMap(identities::byKey).filter(Identity::isScreen);
@@ -95,7 +103,7 @@ public class SignIn {
     return who;
   }
 
-  /** Renewing asks the control database, so the address is counted before, and only once. */
+  /** Renewal queries the control database, so the address is rate-limited first, and only once. */
   private Answer renewed(HttpServletRequest request, HttpServletResponse response) {
     if (!rate.allows(request.getRemoteAddr())) {
       return new Answer.Wait(ONE_SECOND);
@@ -111,16 +119,16 @@ public class SignIn {
   }
 
   /**
-   * Tells other instances who asked how much, and hears it of them.
+   * Exchanges request counts with other instances.
    *
-   * @param perSecond how many requests are allowed from now on; 0 for no limit
+   * @param perSecond the current limit; 0 for none
    */
   void shareRates(int perSecond) {
     rate.limit(perSecond);
     rate.share();
   }
 
-  /** By HTTP Basic, or a key or a token as bearer. */
+  /** Authenticates HTTP Basic credentials, an API key or a bearer token. */
   private Answer byHeader(String header, HttpServletRequest request) {
     int space = header.indexOf(' ');
     String scheme = space < 0 ? header : header.substring(0, space);
@@ -133,11 +141,25 @@ public class SignIn {
   }
 
   private Answer byBearer(String token, HttpServletRequest request) {
-    Answer answer = Answer.of(identities.byKey(token).or(() -> sessions.byToken(token)));
+    Optional<Identity> apiKey = identities.byKey(token);
+    Answer answer = apiKey.isPresent() ? Answer.of(apiKey) : byAccessToken(token);
     if (answer instanceof Answer.Unknown) {
-      refused("A key or token that is forged, over or revoked", request);
+      refused("An invalid, expired or revoked API key or token", request);
     }
     return answer;
+  }
+
+  /** Accepts a token only if its session is active and MicroProfile JWT verifies it. */
+  private Answer byAccessToken(String token) {
+    Optional<Identity> user = sessions.byToken(token);
+    if (user.isEmpty()) {
+      return new Answer.Unknown();
+    }
+    return switch (verifier.verify(token)) {
+      case VALID -> Answer.of(user);
+      case INVALID -> new Answer.Unknown();
+      case BUSY -> new Answer.Wait(ONE_SECOND);
+    };
   }
 
   private void refused(String what, HttpServletRequest request) {
@@ -147,14 +169,14 @@ public class SignIn {
             Rejection.Kind.INVALID_TOKEN,
             Rejection.NOBODY,
             address,
-            what + " came from " + address));
+            what + " was received from " + address));
   }
 
   /**
-   * Begins a session when name and password are right, here or in the directory of the company.
+   * Starts a session if the credentials match a local or LDAP user.
    *
-   * @throws DirectoryAwayException when they are not right here, and the directory cannot say
-   * @throws RefusedException when they are right in the directory, and let nobody in here
+   * @throws DirectoryAwayException if they match no local user and LDAP is unavailable
+   * @throws RefusedException if they match an LDAP user who may not sign in
    */
   public Answer enter(
       String user, String password, HttpServletRequest request, HttpServletResponse response)
@@ -179,9 +201,9 @@ public class SignIn {
   }
 
   /**
-   * Here a password takes a third of a second, so whom nobody here can be is asked for in the
-   * directory first. The password of whoever is known here goes nowhere else unless it is wrong. A
-   * refusal takes as long for every name.
+   * A local password check takes a third of a second, so other names go to LDAP first. A local
+   * user's password is sent to LDAP only if it is wrong. A rejection takes equally long for every
+   * name.
    */
   private Optional<Identity> person(String user, String password) throws RefusedException {
     if (identities.hasPassword(user)) {
@@ -192,12 +214,12 @@ public class SignIn {
       Optional<Identity> there = directory.byPassword(user, password);
       return there.isPresent() ? there : known(user, password);
     } catch (DirectoryAwayException away) {
-      known(user, password); // only for the time that it takes
+      known(user, password); // keeps the timing uniform
       throw away;
     }
   }
 
-  /** The key of a screen on the wall, typed as the password of its name. */
+  /** Authenticates a wall display by its key name, with the secret as the password. */
   private Optional<Identity> screen(String name, String key) {
     return identities.byKey(key).filter(who -> who.isScreen() && who.name().equals(name));
   }
@@ -247,12 +269,12 @@ public class SignIn {
     return passwords ? identities.byPassword(user, password) : Optional.empty();
   }
 
-  /** Whether there is anybody who may sign in by a form with name and password. */
+  /** Returns whether local or LDAP password sign-in is enabled. */
   public boolean takesPasswords() {
     return passwords || directory.isThere();
   }
 
-  /** Who shows a password: counted, and a wrong one remembered, whatever it is shown for. */
+  /** Checks a local password, with throttling and an audit event on failure. */
   public Answer byPassword(String user, String password, String address) {
     return guessed(user, address, () -> known(user, password));
   }

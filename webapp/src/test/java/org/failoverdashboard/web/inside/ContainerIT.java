@@ -3,15 +3,27 @@ package org.failoverdashboard.web.inside;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.ibm.websphere.security.jwt.InvalidTokenException;
+import com.ibm.websphere.security.jwt.JwtConsumer;
 import jakarta.annotation.Resource;
 import jakarta.inject.Inject;
 import jakarta.transaction.UserTransaction;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.failoverdashboard.access.api.ApiKeyForm;
+import org.failoverdashboard.access.api.ApiKeys;
+import org.failoverdashboard.access.api.Client;
+import org.failoverdashboard.access.api.Identities;
+import org.failoverdashboard.access.api.Sessions;
+import org.failoverdashboard.access.api.TokenKey;
+import org.failoverdashboard.access.api.TokenKeys;
 import org.failoverdashboard.history.api.StandaloneHistory;
 import org.failoverdashboard.history.api.past.InventoryProof;
 import org.failoverdashboard.monitoring.api.observations.ClusterWatches;
@@ -35,19 +47,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What only the container shows, seen from inside of it. */
+/** Arquillian tests of injection, timers, transactions and authentication inside Liberty. */
 @ExtendWith(ArquillianExtension.class)
 @Tag("slow")
 class ContainerIT {
   private static final InventoryEditor.Options WRITE = new InventoryEditor.Options(false, false);
   private static final int EDITS = 400;
-  private static final Actor SOMEBODY = Actor.person("somebody");
+  private static final Actor EDITOR = Actor.person("editor");
 
   @Inject private Inventory inventory;
   @Inject private InventoryEditor editor;
   @Inject private LiveState live;
   @Inject private ClusterWatches watches;
   @Inject private ControlDatabase control;
+  @Inject private Identities identities;
+  @Inject private Sessions sessions;
+  @Inject private TokenKeys signingKeys;
+  @Inject private ApiKeys apiKeys;
   @Inject private Time time;
 
   @Resource(lookup = "jdbc/control")
@@ -73,6 +89,7 @@ class ContainerIT {
         ContainerIT.class,
         RandomEdits.class,
         Sql.class,
+        TokenFactory.class,
         Patience.class,
         Visitor.class,
         Visitor.First.class);
@@ -92,7 +109,7 @@ class ContainerIT {
   }
 
   @Test
-  void aTimerReadsTheInventoryAgainWithoutAnybodyAsking() {
+  void aTimerReloadsTheInventory() {
     sql().execute("insert into region values ('timed', 'Timed', 1, 2, 'timed')");
 
     patience().await("the region in memory", () -> codes().contains("timed"));
@@ -111,7 +128,7 @@ class ContainerIT {
 
   @Test
   void anEditIsWrittenAndKnownAtOnce() {
-    editor.edit(new InventoryEdit.CreateRegion(region("written")), WRITE, SOMEBODY);
+    editor.edit(new InventoryEdit.CreateRegion(region("written")), WRITE, EDITOR);
 
     assertThat(stored("region", "code")).contains("written");
     assertThat(codes()).contains("written");
@@ -119,7 +136,7 @@ class ContainerIT {
 
   @Test
   void anEditAndItsEventsAreOneTransaction() {
-    editor.edit(new InventoryEdit.CreateRegion(region("told")), WRITE, SOMEBODY);
+    editor.edit(new InventoryEdit.CreateRegion(region("told")), WRITE, EDITOR);
     assertThat(
             sql()
                 .texts(
@@ -129,19 +146,19 @@ class ContainerIT {
 
     sql().execute("alter table event add constraint never check (stream <> 'region:untold')");
     assertThatThrownBy(
-            () -> editor.edit(new InventoryEdit.CreateRegion(region("untold")), WRITE, SOMEBODY))
+            () -> editor.edit(new InventoryEdit.CreateRegion(region("untold")), WRITE, EDITOR))
         .isInstanceOf(RuntimeException.class);
     sql().execute("alter table event drop constraint never");
     assertThat(stored("region", "code")).doesNotContain("untold");
   }
 
   @Test
-  void whatManyEditAtOnceIsToldInTheOrderInWhichItWasDone() throws Exception {
+  void concurrentEditsAreRecordedInCommitOrder() throws Exception {
     try (ExecutorService editors = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int i = 0; i < 40; i++) {
         RegionForm named = new RegionForm("raced", "name " + i, 1.0, 2.0, null, null);
         InventoryForm form = new InventoryForm(List.of(named), null);
-        editors.submit(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, SOMEBODY));
+        editors.submit(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR));
       }
     }
 
@@ -159,7 +176,7 @@ class ContainerIT {
   @Test
   void whateverWasEditedReplayingTheEventsGivesTheTablesByteForByte() throws Exception {
     InventoryEdit clear = new InventoryEdit.Import(new InventoryForm(List.of(), List.of()), true);
-    editor.edit(clear, WRITE, SOMEBODY);
+    editor.edit(clear, WRITE, EDITOR);
     long seed = Long.getLong("history.seed", time.nanoTime() % 100_000);
 
     int done = new RandomEdits(editor, seed).make(EDITS);
@@ -167,7 +184,7 @@ class ContainerIT {
     InventoryProof proof = StandaloneHistory.proveInventory(unshared);
     assertThat(proof.told()).as("-Dhistory.seed=" + seed).isEqualTo(proof.stored());
     assertThat(done).as("edits that were done, of seed " + seed).isGreaterThan(EDITS / 4);
-    editor.edit(clear, WRITE, SOMEBODY);
+    editor.edit(clear, WRITE, EDITOR);
     assertThat(StandaloneHistory.proveInventory(unshared).told()).isEqualTo("{}");
     patience()
         .await("nothing to watch", () -> watches.all().isEmpty() && live.clusters().isEmpty());
@@ -179,7 +196,7 @@ class ContainerIT {
     InventoryForm form =
         new InventoryForm(List.of(region("half")), List.of(cluster("half", "half", "refused")));
 
-    assertThatThrownBy(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, SOMEBODY))
+    assertThatThrownBy(() -> editor.edit(new InventoryEdit.Import(form, false), WRITE, EDITOR))
         .isInstanceOf(RuntimeException.class);
 
     assertThat(stored("region", "code")).doesNotContain("half");
@@ -191,14 +208,14 @@ class ContainerIT {
   @Test
   void anEditJoinsTheTransactionThatIsThere() throws Exception {
     transaction.begin();
-    editor.edit(new InventoryEdit.CreateRegion(region("undone")), WRITE, SOMEBODY);
+    editor.edit(new InventoryEdit.CreateRegion(region("undone")), WRITE, EDITOR);
     transaction.rollback();
 
     assertThat(stored("region", "code")).doesNotContain("undone");
   }
 
   @Test
-  void restAnswersOnlyWhoeverSignsIn() throws Exception {
+  void restRequiresAuthentication() throws Exception {
     Visitor visitor = new Visitor(port);
 
     assertThat(visitor.status("/api/v1/clusters", null)).isEqualTo(401);
@@ -209,6 +226,90 @@ class ContainerIT {
   @Test
   void theWebSocketBeginsWithASnapshot() throws Exception {
     assertThat(new Visitor(port).firstMessage("/ws/v1/live", password)).contains("snapshot");
+  }
+
+  @Test
+  void aBearerTokenIsAcceptedUntilItsSessionIsRevoked() throws Exception {
+    Visitor client = new Visitor(port);
+    TokenFactory tokens = signIn();
+    String token = tokens.signedWith(signingKeys.signer());
+    assertThat(client.me(token).body()).contains("\"name\":\"admin\"");
+
+    sessions.end(tokens.session().id());
+
+    assertThat(client.me(token).statusCode()).isEqualTo(401);
+  }
+
+  /** Only the mpJwt configuration limits a token's age, and cookies do not pass through it. */
+  @Test
+  void microProfileJwtRejectsABearerTokenOlderThanItsTokenAge() throws Exception {
+    Visitor client = new Visitor(port);
+    long anHourAgo = time.now().getEpochSecond() - 3_600;
+    String token =
+        signIn().signedWith(signingKeys.signer(), claims -> claims.setClaim("iat", anHourAgo));
+
+    var response = client.me(token);
+
+    assertThat(response.statusCode()).isEqualTo(401);
+    assertThat(response.body()).contains("unauthenticated");
+    assertThat(response.headers().allValues("WWW-Authenticate"))
+        .contains("Bearer realm=\"failover-dashboard\"");
+    assertThat(client.me("Cookie", "failover_token=" + token).statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void microProfileJwtChecksSignatureIssuerAndAudience() throws Exception {
+    JwtConsumer mpJwt = JwtConsumer.create("defaultMpJwt");
+    TokenFactory tokens = signIn();
+    TokenKey key = signingKeys.signer();
+    String valid = tokens.signedWith(key);
+
+    assertThat(mpJwt.createJwt(valid).getClaims().getSubject()).isEqualTo("admin");
+    for (String invalid :
+        List.of(
+            valid.substring(0, valid.length() - 8) + "AAAAAAAA",
+            tokens.signedWith(key, claims -> claims.setIssuer("other")),
+            tokens.signedWith(key, claims -> claims.setAudience("other")))) {
+      assertThatThrownBy(() -> mpJwt.createJwt(invalid)).isInstanceOf(InvalidTokenException.class);
+    }
+  }
+
+  @Test
+  void bearerTokensFollowKeyRotation() throws Exception {
+    Visitor client = new Visitor(port);
+    TokenFactory tokens = signIn();
+    patience().await("a shared key", () -> signingKeys.signer().signsFrom().isAfter(Instant.EPOCH));
+    TokenKey old = signingKeys.signer();
+    String oldToken = tokens.signedWith(old);
+    assertThat(client.me(oldToken).statusCode()).isEqualTo(200);
+
+    sql().execute("update signing_key set signs_from = signs_from - interval '1 day'");
+    Supplier<Optional<TokenKey>> next =
+        () ->
+            signingKeys.counting().stream()
+                .filter(key -> key.signsFrom().isAfter(old.signsFrom()))
+                .findAny();
+    patience().await("the next key", () -> next.get().isPresent());
+    assertThat(client.me(tokens.signedWith(next.get().orElseThrow())).statusCode()).isEqualTo(200);
+    assertThat(client.me(tokens.signedWith(old)).statusCode()).isEqualTo(200);
+
+    sql().execute("update signing_key set signs_from = signs_from - interval '1 hour'");
+    patience()
+        .await("the old key to retire", () -> signingKeys.counting(old.id().toString()).isEmpty());
+    assertThat(client.me(oldToken).statusCode()).isEqualTo(401);
+  }
+
+  @Test
+  void anApiKeyIsAcceptedAsABearerCredential() throws Exception {
+    var key = apiKeys.create(new ApiKeyForm("pipeline", List.of("viewer"), null, null), EDITOR);
+
+    assertThat(new Visitor(port).me(key.secret()).body()).contains("\"name\":\"pipeline\"");
+  }
+
+  private TokenFactory signIn() {
+    var admin = identities.byPassword("admin", password).orElseThrow();
+    return new TokenFactory(
+        sessions.begin(admin, new Client("127.0.0.1", "test")).session(), time.now());
   }
 
   private List<String> codes() {

@@ -9,7 +9,7 @@ import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 
-/** The built WAR, with the tests in it and a door through which they are called. */
+/** Adds the tests and Arquillian's public runner servlet to the built WAR. */
 final class TestArchive {
   private static final String OPEN = "<url-pattern>/lb/*</url-pattern>";
   private static final String DOOR = "<url-pattern>/ArquillianServletRunnerEE9</url-pattern>";
@@ -30,7 +30,7 @@ final class TestArchive {
                   .toFile())
           .setWebXML(new StringAsset(description.replace(OPEN, OPEN + DOOR)));
     } catch (IOException | URISyntaxException e) {
-      throw new IllegalStateException("The WAR cannot be had from " + built, e);
+      throw new IllegalStateException("Cannot read the WAR " + built, e);
     }
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Comes to the server from the network. */
+/** An HTTP and WebSocket client for the server under test. */
 record Visitor(int port) {
   int status(String path, @Nullable String password) throws IOException, InterruptedException {
     HttpRequest.Builder request =
@@ -26,7 +27,20 @@ record Visitor(int port) {
     }
   }
 
-  /** What a WebSocket says first. */
+  /** Requests the caller's own identity with a bearer token or an API key. */
+  HttpResponse<String> me(String bearer) throws IOException, InterruptedException {
+    return me("Authorization", "Bearer " + bearer);
+  }
+
+  HttpResponse<String> me(String header, String value) throws IOException, InterruptedException {
+    URI uri = URI.create("http://127.0.0.1:" + port + "/api/v1/me");
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      return http.send(
+          HttpRequest.newBuilder(uri).header(header, value).build(), BodyHandlers.ofString());
+    }
+  }
+
+  /** Returns the first message of a WebSocket. */
   String firstMessage(String path, String password) throws Exception {
     CompletableFuture<String> first = new CompletableFuture<>();
     try (HttpClient http = HttpClient.newHttpClient()) {

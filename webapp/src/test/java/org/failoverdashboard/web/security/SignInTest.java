@@ -28,10 +28,24 @@ class SignInTest {
   private final BrowserSessions sessions =
       new BrowserSessions(people, stored, keys, UUID::randomUUID, time);
   private final ToldRejections rejections = new ToldRejections();
+  private final List<String> sentToLiberty = new ArrayList<>();
   private final SignIn signIn = signIn(0);
 
+  /** Liberty would write the damaged token to its log. */
   @Test
-  void whoComesByATokenIsSomebodyUntilItsEndAndKnownUntilTheSessions() {
+  void aBearerTokenWithABadSignatureIsNotSentToLiberty() {
+    Exchange jane = new Exchange();
+    sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
+    String token = jane.cookie(SessionCookies.ACCESS);
+    String damaged = token.substring(0, token.length() - 8) + "AAAAAAAA";
+
+    assertThat(answer(Exchange.bearer(damaged))).isEqualTo(new Answer.Unknown());
+    assertThat(answer(Exchange.bearer(token))).isInstanceOf(Answer.Known.class);
+    assertThat(sentToLiberty).containsExactly(token);
+  }
+
+  @Test
+  void aBearerTokenAuthenticatesUntilItExpires() {
     Client client = new Client("10.0.0.1", "curl");
     Session session = new FakeSessions(time).begin(OnlyJane.JANE, client).session();
     Exchange bearer =
@@ -48,7 +62,7 @@ class SignInTest {
 
   /** A browser goes on sending what was good once: that is no attempt at anything. */
   @Test
-  void aForgedCookieIsToldOfAndOneWhoseSessionIsOverIsNot() {
+  void aForgedCookieIsAuditedButAnExpiredOneIsNot() {
     Exchange jane = new Exchange();
     sessions.begin(OnlyJane.JANE, jane.request(), jane.response());
     Exchange late = jane.copy();
@@ -64,7 +78,7 @@ class SignInTest {
   }
 
   @Test
-  void tooManyRenewalsFromOneAddressWaitBeforeTheyAreLookedAt() {
+  void renewalsAreRateLimitedBeforeTheDatabaseQuery() {
     SignIn slow = signIn(1);
     Exchange thief = new Exchange();
     SessionCookies.REFRESH.write(thief.request(), thief.response(), "used before", Duration.ZERO);
@@ -86,7 +100,7 @@ class SignInTest {
 
   /** A hash takes a third of a second; a refusal takes one for every name. */
   @Test
-  void whomNobodyHereCanBeIsAskedForInTheDirectoryFirst() throws RefusedException {
+  void aNonLocalNameIsCheckedInLdapFirst() throws RefusedException {
     List<String> asked = new ArrayList<>();
     OnlyJane here =
         new OnlyJane() {
@@ -139,7 +153,9 @@ class SignInTest {
   }
 
   private SignIn signIn(OnlyJane here, LdapPeople there, int perSecond) {
-    return new SignIn(here, new CountsOfAll(), rejections, sessions, there, perSecond, true, time);
+    var verifier = new MicroProfileJwtVerifier(sentToLiberty::add, Duration.ZERO);
+    return new SignIn(
+        here, new CountsOfAll(), rejections, sessions, verifier, there, perSecond, true, time);
   }
 
   private static final class ToldRejections extends AccessEvents {
