@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Liberty's own console at https://host:9443/adminCenter (docs/console.md), for the user admin-center with the password that
-  FAILOVER_ADMIN_CENTER_PASSWORD names, which also switches it on. It costs seconds at the start, and wrong passwords are not
-  counted there: so that user may do nothing else, and nobody else is let in.
+  Liberty's console at https://host:9443/adminCenter (docs/console.md). FAILOVER_ADMIN_CENTER_PASSWORD enables it and sets
+  the password of the user admin-center. It adds seconds to startup. It does not throttle failed sign-ins, so it has a
+  dedicated user.
 -->
 <server description="Admin Center">
   <featureManager>
@@ -18,7 +18,7 @@
     <user>admin-center</user>
   </administrator-role>
 
-  <!-- The console changes files in the administrator's own directory, and no others; they count a second later. -->
+  <!-- The console can write only to the administrator's directory. Changes apply after one second. -->
   <remoteFileAccess>
     <writeDir>${server.output.dir}/conf</writeDir>
   </remoteFileAccess>

@@ -8,16 +8,16 @@
   <variable name="failover.db.owner.user" defaultValue="${failover.db.user}"/>
   <variable name="failover.db.owner.password" defaultValue="${failover.db.password}"/>
 
-  <!-- How many connections one observer has at most. -->
+  <!-- The maximum number of connections per instance. -->
   <variable name="failover.db.connections" defaultValue="20"/>
 
   <!--
-    How often a statement is sent before the server is to keep it ready. A pooler in transaction mode gives each transaction
-    another session, where another statement has that name: behind one it has to be 0, never.
+    The number of executions before a statement is prepared on the server. Set it to 0 (never) behind a pooler in
+    transaction mode, where statement names would collide between sessions.
   -->
   <variable name="failover.db.prepare.threshold" defaultValue="5"/>
 
-  <!-- As libpq's sslmode and sslrootcert; verify-full wants the file. -->
+  <!-- Like libpq's sslmode and sslrootcert. verify-full requires the file. -->
   <variable name="failover.db.tls" defaultValue="prefer"/>
   <variable name="failover.db.ca.file" defaultValue=""/>
 
@@ -26,18 +26,18 @@
   </library>
 
   <!--
-    Short timeouts: a caller would rather hear at once that the control database is gone than wait for it.
-    A connection is validated before it is handed out, so that a restarted database is no error to anybody.
-    Whoever has it injected says shareable = false: a shareable connection stays, closed or not, with its thread
-    until the thread's work ends, and the supervisors' work never does.
+    Timeouts are short so that callers fail fast when the control database is unavailable. Connections are validated before
+    use, so a database restart causes no errors. Inject this with shareable = false: a shareable connection stays bound to
+    its thread until the thread's work ends, and supervisor threads never end.
   -->
   <dataSource id="control" jndiName="jdbc/control" isolationLevel="TRANSACTION_READ_COMMITTED" validationTimeout="2s">
     <jdbcDriver libraryRef="postgresql"/>
     <connectionManager minPoolSize="2" maxPoolSize="${failover.db.connections}" connectionTimeout="2s" maxIdleTime="10m"
                        agedTimeout="10m" purgePolicy="EntirePool"/>
     <!--
-      read_only_sql_transaction: it failed over, and this is a session with the old server, which has become a standby.
-      That answers, so that no validation would ever end it. ControlAddress raises it where the old one still takes writes.
+      read_only_sql_transaction: the control database failed over, and this connection leads to the former primary, now a
+      standby. Validation would not detect that. The application raises the same state if the former primary still accepts
+      writes.
     -->
     <identifyException sqlState="25006" as="StaleConnection"/>
     <properties.postgresql
@@ -56,7 +56,7 @@
         applicationName="failover-dashboard"/>
   </dataSource>
 
-  <!-- Each connection is a new one, so that it shows where the address leads now. -->
+  <!-- Always opens a new connection, to find the server that the address is currently routed to. -->
   <dataSource id="controlUnpooled" jndiName="jdbc/control-unpooled" isolationLevel="TRANSACTION_READ_COMMITTED">
     <jdbcDriver libraryRef="postgresql"/>
     <connectionManager minPoolSize="0" maxPoolSize="2" connectionTimeout="2s" agedTimeout="0"/>
@@ -76,8 +76,8 @@
   </dataSource>
 
   <!--
-    Makes the tables, and says what the user above may do with them; without an owner given it is that user. Used at the
-    start alone, so no connection is kept; what a migration takes depends on how much is stored.
+    Runs migrations and grants privileges to the application user; defaults to that user. It is used only at startup, so no
+    connection is kept. Migration time depends on the amount of data.
   -->
   <dataSource id="controlOwner" jndiName="jdbc/control-owner" isolationLevel="TRANSACTION_READ_COMMITTED">
     <jdbcDriver libraryRef="postgresql"/>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<server description="Where browsers, programs and load balancers connect">
-  <!-- In the clear to this very machine alone; whoever opens it to others says so. -->
+<server description="HTTP and HTTPS endpoints">
+  <!-- Plain HTTP listens only on loopback by default. -->
   <variable name="failover.http.host" defaultValue="127.0.0.1"/>
   <variable name="failover.https.host" defaultValue="*"/>
   <variable name="failover.http.port" defaultValue="9080"/>
@@ -17,27 +17,27 @@
                 httpsPort="${failover.https.port}"
                 httpOptionsRef="limits"/>
   <!--
-    Who sends nothing for that long in the middle of a request is cut off. Who sends a byte now and then is not, and costs
-    a connection; a header of more than 8 kB, or more than 100 of them, is refused.
+    A client that stalls during a request is disconnected after readTimeout; a slow client keeps its connection. A request
+    may have 100 headers of up to 8 kB each.
   -->
   <httpOptions id="limits" removeServerHeader="true" readTimeout="20s" limitFieldSize="8192" limitNumHeaders="100"/>
 
   <!--
-    Whoever sends the private headers of WebSphere's own proxies ($WSSN and others) would choose what this program takes
-    for its name, before the header Host (Liberty's reference, httpDispatcher). No such proxy stands before it.
+    Ignore the private headers of WebSphere proxies ($WSSN and others). A client could use them to override the Host header
+    (Liberty reference, httpDispatcher).
   -->
   <httpDispatcher trustedHeaderOrigin="none"/>
 
-  <!-- As many as may wait for slow senders leave enough for everybody else. -->
+  <!-- Leaves threads for other requests while the maximum number of slow form submissions is being read. -->
   <executor coreThreads="32"/>
 
   <webContainer disableXPoweredBy="true" deferServletLoad="false"/>
   <!--
-    A WebSocket's handshake makes a session, which nothing uses: who asks is known by the token of each request. So a
-    session belongs to nobody, and is no obstacle to whoever signs out.
+    A WebSocket handshake creates an unused HTTP session. Tokens identify the caller, so the session is not bound to a user
+    and cannot interfere with sign-out.
   -->
   <httpSession cookieHttpOnly="true" cookieSameSite="Lax" securityIntegrationEnabled="false"/>
 
-  <!-- Nor are sign-ins remembered by the server: to remember one it would sign an LTPA token (RSA) for every request. -->
+  <!-- With the authentication cache, Liberty would sign an LTPA token (RSA) for every request. -->
   <authentication cacheEnabled="false"/>
 </server>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<server description="Logs: FAILOVER_LOG_FORMAT=json for log collectors, simple for people">
+<server description="Logs: FAILOVER_LOG_FORMAT=json for log collectors, simple for plain text">
   <variable name="failover.log.format" defaultValue="simple"/>
   <variable name="failover.log.level" defaultValue="AUDIT"/>
 

@@ -1,9 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  Yours: this goes before all else that the program is told, and outlives updates. docs/console.md says what counts as soon as
-  it is saved, and what at the next start. Every FAILOVER_X of docs/settings.md is a variable failover.x here.
+  Your settings. This file overrides all other configuration and is kept on upgrade. docs/console.md lists which changes
+  need a restart. Each FAILOVER_X in docs/settings.md is the variable failover.x here.
 -->
 <server description="Own settings">
-  <!-- From which level on standard output has it: INFO, AUDIT, WARNING, ERROR, OFF. -->
+  <!-- The minimum level logged to standard output: INFO, AUDIT, WARNING, ERROR, OFF. -->
   <!-- <variable name="failover.log.level" value="INFO"/> -->
 </server>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<server description="A read replica of the control database: charts, reports and audit are read from it while it is new enough">
-  <!-- Empty: there is none, and nobody connects. -->
+<server description="A read replica of the control database: charts, reports and audit are read from it while its lag is low">
+  <!-- Empty if there is no replica. -->
   <variable name="failover.replica.host" defaultValue=""/>
   <variable name="failover.replica.port" defaultValue="5432"/>
   <variable name="failover.replica.user" defaultValue="${failover.db.user}"/>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Without a key store at this place Liberty makes one with a certificate it signs itself; put your own there. -->
+<!-- If the key store does not exist, Liberty creates one with a self-signed certificate. Replace it with your own. -->
 <server description="TLS">
   <featureManager>
     <feature>transportSecurity-1.0</feature>
@@ -8,11 +8,11 @@
   <variable name="failover.keystore.file" defaultValue="${server.output.dir}/resources/security/key.p12"/>
   <variable name="failover.keystore.password" defaultValue="changeit"/>
 
-  <!-- Another file in this place counts for every new connection, without a restart. -->
+  <!-- A replaced file applies to new connections without a restart. -->
   <keyStore id="defaultKeyStore" location="${failover.keystore.file}" password="${failover.keystore.password}"
             updateTrigger="polled" pollingRate="2s"/>
   <ssl id="defaultSSLConfig" keyStoreRef="defaultKeyStore" sslProtocol="TLSv1.2,TLSv1.3"/>
-  <!-- Where the program puts what FAILOVER_HTTPS_CERTIFICATE_FILE and FAILOVER_HTTPS_KEY_FILE name. -->
+  <!-- The application imports FAILOVER_HTTPS_CERTIFICATE_FILE and FAILOVER_HTTPS_KEY_FILE into this key store. -->
   <jndiEntry jndiName="failover/keystore" value="${failover.keystore.file}"/>
   <ltpa keysPassword="${failover.keystore.password}"/>
 </server>

@@ -4,17 +4,17 @@ import java.util.Set;
 import org.failoverdashboard.access.api.Role;
 
 /**
- * One thing that can be asked of the program, and who may.
+ * One row of the permission table: an entry point and the roles that may use it.
  *
- * @param name {@code POST /regions} of REST, {@code /inventory/import} of a page and of the
- *     WebSocket, {@code nodePage.save} of what a form does; parts that vary are {@code {}}
- * @param may any of these roles is enough; of nobody in particular where it is about oneself
- * @param reach what a role on single clusters is worth
- * @param self about oneself: allowed to whoever is signed in, even before the first password is
- *     changed
+ * @param name {@code POST /regions} for REST, {@code /inventory/import} for a page or WebSocket,
+ *     {@code nodePage.save} for a form action; variable parts are {@code {}}
+ * @param may any one of these roles is enough; empty if {@code self} is true
+ * @param reach how per-cluster roles apply
+ * @param self whether it concerns only the caller's account, which is allowed even with a temporary
+ *     password
  */
 public record AccessRule(Way way, String name, Set<Role> may, Reach reach, boolean self) {
-  /** By which way it is asked. */
+  /** The type of entry point. */
   public enum Way {
     REST,
     PAGE,
@@ -22,13 +22,13 @@ public record AccessRule(Way way, String name, Set<Role> may, Reach reach, boole
     WEBSOCKET
   }
 
-  /** What a role counts for that somebody has on single clusters only. */
+  /** How a role that is granted on individual clusters applies. */
   public enum Reach {
-    /** Nothing: it concerns the whole installation. */
+    /** It does not apply: an installation-wide role is required. */
     INSTALLATION,
-    /** It is enough where the operation is about one of these clusters. */
+    /** It applies if the operation targets one of those clusters. */
     CLUSTER,
-    /** It is enough, and what is answered is of these clusters alone. */
+    /** It applies, and the response is filtered to those clusters. */
     PART
   }
 

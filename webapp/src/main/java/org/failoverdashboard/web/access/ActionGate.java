@@ -19,11 +19,11 @@ import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the gate before anything that a form does, by the name of the method that would be called:
- * whatever was sent, no other is called. Faces makes it, so it asks for its beans itself.
+ * Authorizes each Faces form action by the name of the method that it would call. Faces
+ * instantiates this class, so it looks up its CDI beans itself.
  */
 public class ActionGate implements ActionListener {
-  /** Done by people who have not signed in yet. */
+  /** The only action allowed before sign-in. */
   private static final String OPEN = "signInPage.enter";
 
   private final ActionListener wrapped;
@@ -70,7 +70,7 @@ public class ActionGate implements ActionListener {
             == Permission.ALLOWED;
   }
 
-  /** What the page is about that the form stands on; null where it is about nothing. */
+  /** Returns the subject of the form's page, such as a cluster name, or null. */
   private static @Nullable String subject() {
     ExternalContext context = FacesContext.getCurrentInstance().getExternalContext();
     Object subject = ((HttpServletRequest) context.getRequest()).getAttribute("subject");

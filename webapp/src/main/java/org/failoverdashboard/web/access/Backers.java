@@ -10,18 +10,20 @@ import org.failoverdashboard.access.api.ApiKeys;
 import org.failoverdashboard.access.api.Identity;
 
 /**
- * Who stands behind what is asked: a person; or a key, whoever made it, and so on where that was a
- * key as well. None of them is a second person.
+ * Finds the principals behind a request: a user, or an API key and the chain of its creators. None
+ * of them may act as the second approver.
  */
 @ApplicationScoped
 public class Backers {
   @Inject private Caller caller;
   @Inject private ApiKeys keys;
 
-  /** Their names; those of persons and of keys are not told apart, to be on the safe side. */
+  /** Returns their names. To be safe, a user and a key with the same name are treated as one. */
   public Set<String> names() {
     Identity who =
-        caller.identity().orElseThrow(() -> new IllegalStateException("nobody was identified"));
+        caller
+            .identity()
+            .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
     return who.isPerson() ? Set.of(who.name()) : behind(who.name(), keys.all());
   }
 

@@ -18,59 +18,60 @@ import org.failoverdashboard.web.access.Gate.Permission;
 import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** Whoever sent the request that is being answered. */
+/** The identity and permissions of the current request's sender. */
 @Named
 @RequestScoped
 public class Caller {
   @Inject private HttpServletRequest request;
 
-  /** Empty where anybody may come. */
+  /** Returns the identity, or empty on a public path. */
   public Optional<Identity> identity() {
     return RequestIdentity.in(request);
   }
 
   /**
-   * @throws IllegalStateException where anybody may come
+   * @throws IllegalStateException on a public path
    */
   public Actor actor() {
     return identity()
         .map(Identity::actor)
-        .orElseThrow(() -> new IllegalStateException("nobody was identified"));
+        .orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
   }
 
   /**
-   * The name of a person.
+   * Returns the username.
    *
-   * @throws InvalidInputException for a key, which has no password and no sessions
+   * @throws InvalidInputException if the caller is an API key
    */
   public String person() {
     return human().name();
   }
 
   /**
-   * A person.
+   * Returns the user's identity.
    *
-   * @throws InvalidInputException for a key, which has no password and no sessions
+   * @throws InvalidInputException if the caller is an API key
    */
   public Identity human() {
-    Identity who = identity().orElseThrow(() -> new IllegalStateException("nobody was identified"));
+    Identity who =
+        identity().orElseThrow(() -> new IllegalStateException("The request is not authenticated"));
     if (!who.isPerson()) {
       throw new InvalidInputException("", "An API key has no password and no sessions.");
     }
     return who;
   }
 
-  /** The clusters that they may see. */
+  /** Returns the clusters that the caller may see. */
   public Visible visible() {
     return by(Operations.SEE);
   }
 
-  /** The clusters on which they may act. */
+  /** Returns the clusters on which the caller may run operations. */
   public Visible commanded() {
     return by(Operations.ACT);
   }
 
-  /** The clusters of which they may see who did what. */
+  /** Returns the clusters whose audit log the caller may read. */
   public Visible audited() {
     return by(Operations.AUDIT);
   }
@@ -90,13 +91,13 @@ public class Caller {
         .collect(Collectors.joining(" "));
   }
 
-  /** Whether a page would be shown. */
+  /** Returns whether the caller may open the page. */
   public boolean opens(String page) {
     Optional<AccessRule> operation = Operations.page(page);
     return may(operation, operation.flatMap(row -> Operations.cluster(row, page)).orElse(null));
   }
 
-  /** Whether what a form does would be done, on the cluster that the page is about. */
+  /** Returns whether the caller may run the form action on the current page's cluster. */
   public boolean does(String action) {
     Object subject = request.getAttribute("subject");
     return may(Operations.action(action), subject == null ? null : subject.toString());

@@ -14,8 +14,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place where it is decided whether somebody may do something. REST, pages, what forms do
- * and the WebSocket all ask here; whatever is denied becomes an event.
+ * Makes all authorization decisions for REST, pages, form actions and the WebSocket. Denials are
+ * recorded as events.
  */
 @ApplicationScoped
 public class Gate {
@@ -24,9 +24,9 @@ public class Gate {
   @Inject private Time time;
 
   /**
-   * @param operation empty where the table has no row
-   * @param asked what was asked for, as whoever reads the event should see it
-   * @param cluster which one it is about; null where it is about none
+   * @param operation empty if the permission table has no row
+   * @param asked describes the request in the audit event
+   * @param cluster the target cluster, or null
    */
   Permission check(
       Identity who, Optional<AccessRule> operation, String asked, @Nullable String cluster) {
@@ -63,13 +63,13 @@ public class Gate {
     return may ? Permission.ALLOWED : Permission.DENIED;
   }
 
-  /** Who sees some clusters only is not told whether there are others. */
+  /** A caller restricted to some clusters must not learn whether others exist. */
   private static boolean isHidden(Identity who, @Nullable String cluster) {
     Visible visible = who.seesBy(Operations.SEE);
     return cluster != null && !visible.nothing() && !visible.sees(cluster);
   }
 
-  /** Remembers an attempt that was refused. */
+  /** Records a denied request. */
   public void denied(Actor who, String asked, @Nullable String cluster, String reason) {
     Map<String, Object> payload =
         cluster == null ? Map.of("asked", asked) : Map.of("asked", asked, "cluster", cluster);
@@ -78,14 +78,14 @@ public class Gate {
             ids.next(), "access", "access.denied", time.now(), who, null, reason, payload));
   }
 
-  /** Whether somebody may do something. */
+  /** The result of an authorization check. */
   enum Permission {
     ALLOWED,
-    /** Their own password comes first. */
+    /** The user must change their temporary password first. */
     CHANGE_PASSWORD_FIRST,
     /** Another role is needed. */
     DENIED,
-    /** It is about a cluster that they must not learn of: as if there were none. */
+    /** The caller may not see the cluster, so it is reported as not found. */
     HIDDEN,
     /** The table has no row for it. */
     UNKNOWN

@@ -31,25 +31,25 @@ import org.failoverdashboard.regions.api.text.Typos;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Who could do something: people, keys, and groups of the company. */
+/** Finds the users, API keys and identity provider groups that hold a permission. */
 @ApplicationScoped
 public class Holders implements Authority {
-  /** Tells programs of rights on clusters that there are none of: they may be declared later. */
+  /** The response header that warns of grants on unknown clusters, which may be added later. */
   static final String WARNING = "Failover-Warning";
 
   private static final System.Logger LOG = System.getLogger(Holders.class.getName());
   private static final int AFTER_THE_INVENTORY = 10_000;
 
-  /** What groups of the OpenID provider and of the directory may do. */
+  /** The settings that map OIDC and LDAP groups to roles. */
   private static final List<String> MAPPINGS =
       List.of("FAILOVER_OIDC_ROLES", "FAILOVER_LDAP_ROLES");
 
   private static final int MOST_NAMED = 3;
 
-  /** Letters that may differ between a name and the one that was meant. */
+  /** The maximum edit distance for suggesting a cluster name. */
   private static final int FEW = 3;
 
-  /** The least that lets somebody do it goes first. */
+  /** Roles from least to most powerful. */
   private static final List<Role> BY_POWER =
       List.of(Role.VIEWER, Role.AUDITOR, Role.OPERATOR, Role.ADMIN);
 
@@ -60,10 +60,9 @@ public class Holders implements Authority {
   @Inject private Time time;
 
   /**
-   * One who could.
+   * A user, key or group with its grants.
    *
    * @param kind {@code person}, {@code key} or {@code group}
-   * @param grants all that they hold
    */
   public record Holder(String kind, String name, List<String> grants) {
     boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
@@ -72,7 +71,7 @@ public class Holders implements Authority {
     }
   }
 
-  /** What somebody may be able to do. */
+  /** A category of permissions. */
   public enum Deed {
     SEE,
     ACT,
@@ -90,7 +89,7 @@ public class Holders implements Authority {
   }
 
   /**
-   * @param cluster on which one; null for the whole installation
+   * @param cluster null for the whole installation
    */
   public List<Holder> who(Deed deed, @Nullable String cluster) {
     return Stream.concat(named(people.all(), keys.all()), groups())
@@ -112,7 +111,7 @@ public class Holders implements Authority {
     return mayAct(who, cluster, people.all(), keys.all(), time.now());
   }
 
-  /** Not who is gone or disabled, nor a key that has expired. */
+  /** Returns false for deleted or disabled users and for expired keys. */
   static boolean mayAct(
       Actor who, String cluster, List<Person> people, List<ApiKey> keys, Instant now) {
     return named(people, keys.stream().filter(key -> now.isBefore(key.expiresAt())).toList())
@@ -132,9 +131,7 @@ public class Holders implements Authority {
     groupsWithoutClusters().forEach(each -> LOG.log(System.Logger.Level.WARNING, each));
   }
 
-  /**
-   * A sentence for each group with a right on a cluster that is not there, which may be misspelt.
-   */
+  /** Returns a warning for each group with a grant on an unknown, possibly misspelled cluster. */
   public List<String> groupsWithoutClusters() {
     return MAPPINGS.stream()
         .flatMap(variable ->
@@ -157,7 +154,7 @@ public class Holders implements Authority {
     }
   }
 
-  /** What to ask for, and whom, after something was refused: a sentence. */
+  /** Returns a sentence that says which role to request, and from whom. */
   String advice(Optional<AccessRule> operation, @Nullable String cluster) {
     String role =
         BY_POWER.stream()
@@ -169,8 +166,7 @@ public class Holders implements Authority {
   }
 
   /**
-   * Some administrators by name. The one of the configuration is nobody in particular, and comes
-   * last.
+   * Names a few administrators. The configured administrator is a shared account and comes last.
    */
   public String whom() {
     List<String> admins =
@@ -187,10 +183,9 @@ public class Holders implements Authority {
   }
 
   /**
-   * The groups that have a right here, for somebody who is in none of them: {@code dba (admin),
-   * on-call (operator)}.
+   * Lists the groups that have a role: {@code dba (admin), on-call (operator)}.
    *
-   * @param variable which names them
+   * @param variable the setting that holds the mapping
    */
   public String groupsWithRights(String variable) {
     return groupsOf(variable)
@@ -205,10 +200,7 @@ public class Holders implements Authority {
         : null;
   }
 
-  /**
-   * What is wrong with rights on clusters that there are none of, a sentence; empty when nothing
-   * is.
-   */
+  /** Returns a warning about grants on unknown clusters, or an empty string. */
   public String unknown(@Nullable List<@Nullable String> grants) {
     List<String> sentences = new ArrayList<>();
     for (String text : grants == null ? List.<String>of() : grants) {
@@ -221,7 +213,7 @@ public class Holders implements Authority {
     return sentences.stream().distinct().collect(Collectors.joining(" "));
   }
 
-  /** What {@link #unknown} says, as the value of a header; null where it says nothing. */
+  /** Returns the result of {@link #unknown} as a header value, or null if it is empty. */
   @Nullable String warning(@Nullable List<@Nullable String> grants) {
     String sentences = unknown(grants);
     return sentences.isEmpty() ? null : sentences;

@@ -29,7 +29,7 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** The keys by which programs sign in. */
+/** REST resource for managing API keys. */
 @Path("keys")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -42,14 +42,14 @@ public class KeysResource {
   @Context private UriInfo uri;
 
   /**
-   * How a key is replaced.
+   * A request to rotate an API key.
    *
-   * @param overlapMinutes how long the secret of now still counts; null for not at all
+   * @param overlapMinutes how long the current secret stays valid; null for zero
    */
   public record RotationForm(@Nullable Integer overlapMinutes) {}
 
   @GET
-  @Operation(summary = "All keys, by name; of a secret only the beginning is known")
+  @Operation(summary = "List API keys by name, with the prefix of each secret")
   @APIResponse(responseCode = "200", description = "A page of keys")
   public Page<ApiKey> keys(@BeanParam PageQuery page) {
     return page.byName(keys.all(), ApiKey::name);
@@ -57,10 +57,11 @@ public class KeysResource {
 
   @POST
   @Operation(
-      summary = "Make a key for a program",
+      summary = "Create an API key",
       description =
-          "The answer holds the secret, which is never shown again. It is sent as Authorization:"
-              + " Bearer. expires_in_days is 90 when left out, and at most 366.")
+          "The response contains the secret, which is never shown again. Send it in the"
+              + " header Authorization: Bearer. expires_in_days defaults to 90 and is at most"
+              + " 366.")
   @APIResponse(responseCode = "201", description = "The key and its secret")
   public Response create(@Nullable ApiKeyForm form) {
     if (form == null) {
@@ -76,9 +77,10 @@ public class KeysResource {
   @POST
   @Path("{id}/rotate")
   @Operation(
-      summary = "Make another secret for a key",
+      summary = "Rotate the secret of an API key",
       description =
-          "The present one counts for overlap_minutes more, up to a day; without it ends.")
+          "The current secret stays valid for overlap_minutes, at most one day. By"
+              + " default it expires immediately.")
   @APIResponse(responseCode = "200", description = "The key and its new secret")
   public NewApiKey rotate(@PathParam("id") String id, @Nullable RotationForm form) {
     Integer minutes = form == null ? null : form.overlapMinutes();
@@ -87,8 +89,8 @@ public class KeysResource {
 
   @DELETE
   @Path("{id}")
-  @Operation(summary = "End a key")
-  @APIResponse(responseCode = "204", description = "It counts no more")
+  @Operation(summary = "Revoke an API key")
+  @APIResponse(responseCode = "204", description = "Revoked")
   public void revoke(@PathParam("id") String id) {
     keys.revoke(uuid(id), caller.actor());
   }

@@ -21,19 +21,20 @@ import org.failoverdashboard.web.security.RequestIdentity;
 import org.failoverdashboard.web.security.Turnstile;
 
 /**
- * The open WebSockets and whose they are. A connection outlives the request that opened it: so what
- * its owner may is asked again and again, and it is closed as soon as they may no more.
+ * Tracks and authorizes open WebSockets. A connection outlives its handshake, so permissions are
+ * rechecked periodically and the connection is closed when they change.
  */
 @ApplicationScoped
 public class LiveSessions {
   private static final System.Logger LOG = System.getLogger(LiveSessions.class.getName());
   private static final Optional<AccessRule> TO_WATCH = Operations.webSocket("/ws/v1/live");
   private static final CloseReason NOTHING_TO_SEE =
-      new CloseReason(CloseCodes.VIOLATED_POLICY, "You may not see this any more");
+      new CloseReason(
+          CloseCodes.VIOLATED_POLICY, "Your session has ended or your permissions have changed");
   private static final CloseReason SPOKE =
-      new CloseReason(CloseCodes.VIOLATED_POLICY, "Nothing is read here");
+      new CloseReason(CloseCodes.VIOLATED_POLICY, "This WebSocket does not accept messages");
   private static final CloseReason TOO_MANY =
-      new CloseReason(CloseCodes.TRY_AGAIN_LATER, "Too many WebSockets of yours are open");
+      new CloseReason(CloseCodes.TRY_AGAIN_LATER, "You have too many open WebSockets");
 
   private record Open(Session session, Identity who, Visible visible) {}
 
@@ -46,7 +47,7 @@ public class LiveSessions {
   protected LiveSessions() {}
 
   /**
-   * @param mostOfOne so many may one person or key have open here; 0 for no limit
+   * @param mostOfOne the maximum connections per user or key on this instance; 0 for no limit
    */
   @Inject
   public LiveSessions(
@@ -58,7 +59,10 @@ public class LiveSessions {
         new Turnstile(Integer.MAX_VALUE, mostOfOne == 0 ? Integer.MAX_VALUE : mostOfOne);
   }
 
-  /** What whoever opened it is to be told of; empty, and closed, when nothing or too many. */
+  /**
+   * Returns the clusters that a new connection may see. Closes it and returns empty if it is not
+   * authorized or exceeds the limit.
+   */
   public Optional<Visible> admit(Session session) {
     Optional<Identity> who = RequestIdentity.behind(session.getUserPrincipal());
     Optional<Visible> visible = who.flatMap(this::sees);
@@ -81,12 +85,12 @@ public class LiveSessions {
     }
   }
 
-  /** Ends one whose owner said something. */
+  /** Closes a connection whose client sent a message. */
   public void spoke(Session session) {
     close(session, SPOKE);
   }
 
-  /** The sessions of people whose pages are open. */
+  /** Returns the ids of user sessions with an open connection. */
   Set<UUID> people() {
     return open.values().stream()
         .flatMap(each -> Optional.ofNullable(each.who().session()).stream())
@@ -94,8 +98,8 @@ public class LiveSessions {
   }
 
   /**
-   * Closes those whose owners lost the right or were signed out, may see other clusters than when
-   * it was opened, or whose token or key has come to its end. To be called every second.
+   * Closes connections whose session or key is no longer valid, or whose visible clusters have
+   * changed. Call it every second.
    */
   public void askAgain() {
     for (Open each : open.values()) {
@@ -117,7 +121,7 @@ public class LiveSessions {
     try {
       session.close(reason);
     } catch (IOException | IllegalStateException gone) {
-      LOG.log(System.Logger.Level.DEBUG, "A WebSocket session was gone before its end", gone);
+      LOG.log(System.Logger.Level.DEBUG, "The WebSocket was already closed", gone);
     }
   }
 }

@@ -27,7 +27,7 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Oneself. */
+/** REST resource for the caller's own account and sessions. */
 @Path("me")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -40,7 +40,7 @@ public class MeResource {
   @Inject private OwnSessions sessions;
 
   /**
-   * Whoever asks.
+   * The caller's identity.
    *
    * @param kind {@code person} or {@code key}
    * @param grants {@code viewer}, {@code operator:orders}, ...
@@ -51,9 +51,9 @@ public class MeResource {
     }
   }
 
-  /** The old password and the one that is wanted. */
+  /** A request to change the caller's password. */
   public record PasswordForm(@Nullable String oldPassword, @Nullable String password) {
-    /** Without either. */
+    /** Omits both passwords. */
     @Override
     public String toString() {
       return "PasswordForm[***]";
@@ -61,8 +61,8 @@ public class MeResource {
   }
 
   @GET
-  @Operation(summary = "Who you are, and which rights you have")
-  @APIResponse(responseCode = "200", description = "You")
+  @Operation(summary = "Get your identity and permissions")
+  @APIResponse(responseCode = "200", description = "Your identity")
   public Me me() {
     Identity who = caller.identity().orElseThrow();
     return new Me(
@@ -77,8 +77,8 @@ public class MeResource {
   @Operation(
       summary = "Change your own password",
       description =
-          "12 to 128 characters. You are signed out everywhere. A wrong old password counts like one"
-              + " at the sign-in.")
+          "The password must have 12 to 128 characters. All your sessions end. A wrong"
+              + " old password counts as a failed sign-in.")
   @APIResponse(responseCode = "204", description = "Changed")
   public void password(@Nullable PasswordForm form) {
     if (form == null) {
@@ -94,7 +94,7 @@ public class MeResource {
   @Path("sign-out")
   @Operation(
       summary = "End all your sessions everywhere",
-      description = "Every token ends, within a few seconds also at the other instances.")
+      description = "Revokes all your tokens on all instances within a few seconds.")
   @APIResponse(responseCode = "204", description = "Signed out")
   public void signOut() {
     people.signOutEverywhere(caller.person(), caller.actor());
@@ -103,11 +103,11 @@ public class MeResource {
   @GET
   @Path("sessions")
   @Operation(
-      summary = "Your sessions that go on, the newest first",
+      summary = "List your active sessions, newest first",
       description =
-          "used_at is when one was last renewed, to ten minutes, or its page open; current is the one"
-              + " by which you ask.")
-  @APIResponse(responseCode = "200", description = "A page of sessions; holds no token")
+          "used_at is the last activity, accurate to ten minutes. current marks the"
+              + " session of this request.")
+  @APIResponse(responseCode = "200", description = "A page of sessions, without tokens")
   public Page<OwnSession> sessions(@BeanParam PageQuery page) {
     Identity who = caller.human();
     return page.byId((before, most) -> sessions.of(who, before, most), OwnSession::id);
@@ -117,7 +117,8 @@ public class MeResource {
   @Path("sessions/{id}")
   @Operation(
       summary = "End one of your sessions",
-      description = "At once here, within two seconds at the other instances.")
+      description =
+          "Takes effect immediately on this instance and within two seconds on the others.")
   @APIResponse(responseCode = "204", description = "Ended")
   public void endSession(@PathParam("id") String id) {
     sessions.end(caller.human(), PathIds.uuid("id", "a session's", id));

@@ -15,8 +15,8 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.access.api.Sessions;
 
 /**
- * A page that is open is used, though it sends no request: a screen on the wall stays signed in.
- * Kept twice a minute for all together.
+ * Marks sessions with an open page as active every 30 seconds, so that they do not reach the idle
+ * timeout.
  */
 @Singleton
 @Startup

@@ -10,8 +10,8 @@ import org.failoverdashboard.web.security.Answer;
 import org.failoverdashboard.web.security.SignIn;
 
 /**
- * Changes the password of whoever sent the request, once they have shown the one they have. Whoever
- * took over a session guesses it here no faster than where one signs in.
+ * Changes the caller's password after verifying the current one. Attempts are throttled like
+ * sign-ins, so a hijacked session cannot guess passwords faster.
  */
 @RequestScoped
 public class OwnPassword {
@@ -21,15 +21,16 @@ public class OwnPassword {
   @Inject private HttpServletRequest request;
 
   /**
-   * @throws InvalidInputException when the old one is wrong or the new one too weak
-   * @throws TooManyAttemptsException when too many were wrong
+   * @throws InvalidInputException if the old password is wrong or the new one is too weak
+   * @throws TooManyAttemptsException after too many wrong passwords
    */
   public void change(String old, String wanted) {
     String name = caller.person();
     switch (signIn.byPassword(name, old, request.getRemoteAddr())) {
       case Answer.Known _ -> people.changeOwnPassword(name, old, wanted);
       case Answer.Expired _ ->
-          throw new InvalidInputException("old_password", "has expired; ask for another one");
+          throw new InvalidInputException(
+              "old_password", "has expired; ask an administrator for a new one");
       case Answer.Unknown _ ->
           throw new InvalidInputException("old_password", "is not your password");
       case Answer.Wait wait -> throw new TooManyAttemptsException(wait.seconds());

@@ -15,9 +15,8 @@ import org.failoverdashboard.web.security.Pages;
 import org.failoverdashboard.web.security.RequestIdentity;
 
 /**
- * Asks the gate for every page, whatever else is answered by servlets, and the WebSocket's
- * handshake. REST has a gate of its own. Where anybody may come nobody was identified, and nothing
- * is asked.
+ * Authorizes requests for pages, servlets and the WebSocket handshake. Public paths are not
+ * checked, and {@link RestGate} handles REST.
  */
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class PageGate extends HttpFilter {
@@ -51,7 +50,7 @@ public class PageGate extends HttpFilter {
     }
   }
 
-  /** As the servlets see it that answer. */
+  /** Returns the path as the target servlet sees it. */
   private static String path(HttpServletRequest request) {
     String below = request.getPathInfo() == null ? "" : request.getPathInfo();
     String path = request.getServletPath() + below;

@@ -28,7 +28,7 @@ import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
-/** Who may sign in, and what they may do. */
+/** REST resource for managing users and their permissions. */
 @Path("people")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -42,21 +42,23 @@ public class PeopleResource {
   @Context private HttpServletResponse response;
 
   @GET
-  @Operation(summary = "Everybody who may sign in, by name")
-  @APIResponse(responseCode = "200", description = "A page of people; holds no password")
+  @Operation(summary = "List users by name")
+  @APIResponse(responseCode = "200", description = "A page of users, without passwords")
   public Page<Person> people(@BeanParam PageQuery page) {
     return page.byName(people.all(), Person::name);
   }
 
   @POST
   @Operation(
-      summary = "Let somebody sign in",
+      summary = "Create a user",
       description =
-          "The password is yours to give and theirs to change at the first sign-in, before"
-              + " password_ends_at. grants name roles, for one cluster followed by its name:"
-              + " viewer, operator:orders. Where there is no such cluster, the header"
-              + " Failover-Warning says so, and which one has the nearest name.")
-  @APIResponse(responseCode = "201", description = "Created; Location says where")
+          "The password is temporary: the user must change it at the first sign-in,"
+              + " before password_ends_at. grants lists roles, optionally with a cluster"
+              + " name: viewer, operator:orders. If a cluster does not exist, the"
+              + " Failover-Warning header reports it and suggests the closest name.")
+  @APIResponse(
+      responseCode = "201",
+      description = "Created; the Location header has the user's URL")
   public Response create(@Nullable PersonForm form) {
     people.create(required(form), caller.actor());
     Person created = person(String.valueOf(required(form).name()));
@@ -68,20 +70,20 @@ public class PeopleResource {
 
   @GET
   @Path("{name}")
-  @Operation(summary = "One of them")
-  @APIResponse(responseCode = "200", description = "The person")
+  @Operation(summary = "Get a user")
+  @APIResponse(responseCode = "200", description = "The user")
   public Person person(@PathParam("name") String name) {
     return people
         .find(name)
-        .orElseThrow(() -> new NotFoundException("There is nobody called " + name + "."));
+        .orElseThrow(() -> new NotFoundException("There is no user called " + name + "."));
   }
 
   @PUT
   @Path("{name}")
   @Operation(
-      summary = "Change somebody's rights, password or state",
-      description = "What is left out stays. Whoever it is about is signed out everywhere.")
-  @APIResponse(responseCode = "200", description = "The person as they are now")
+      summary = "Update a user's permissions, password or status",
+      description = "Omitted fields are unchanged. All sessions of the user end.")
+  @APIResponse(responseCode = "200", description = "The updated user")
   public Person change(@PathParam("name") String name, @Nullable PersonForm form) {
     people.change(name, required(form), caller.actor());
     Person changed = person(name);
@@ -91,7 +93,7 @@ public class PeopleResource {
 
   @DELETE
   @Path("{name}")
-  @Operation(summary = "Take somebody's access away for good")
+  @Operation(summary = "Delete a user")
   @APIResponse(responseCode = "204", description = "Deleted")
   public void delete(@PathParam("name") String name) {
     people.delete(name, caller.actor());
@@ -99,7 +101,7 @@ public class PeopleResource {
 
   @POST
   @Path("{name}/sign-out")
-  @Operation(summary = "End all sessions of somebody")
+  @Operation(summary = "End all sessions of a user")
   @APIResponse(responseCode = "204", description = "Signed out")
   public void signOut(@PathParam("name") String name) {
     people.signOutEverywhere(name, caller.actor());

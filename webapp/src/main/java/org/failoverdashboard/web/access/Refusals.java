@@ -9,60 +9,60 @@ import java.util.function.Supplier;
 import org.failoverdashboard.web.access.Gate.Permission;
 import org.failoverdashboard.web.problem.Problem;
 
-/** What whoever may not do something is told. */
+/** Builds the error responses for requests that are not authorized. */
 final class Refusals {
   static final Problem PASSWORD =
       Problem.of(
           "password-must-be-changed",
           403,
           "Change your password first",
-          "Somebody else chose it. POST /api/v1/me/password with old_password and password, or open"
-              + " /account.");
+          "Your password is temporary. POST /api/v1/me/password with old_password and"
+              + " password, or open /account.");
 
   static final Problem NO_CLUSTER =
       Problem.of(
           "not-found",
           404,
           "Not found",
-          "There is no cluster of that name, or none that your roles show you.");
+          "The cluster does not exist, or you do not have permission to see it.");
 
   private Refusals() {}
 
   /**
-   * @param advice what to ask for, and whom
+   * @param advice which role to request, and from whom
    */
   static Problem forbidden(String advice) {
     return Problem.of(
         "forbidden",
         403,
         "Not allowed",
-        "Your roles do not allow this; GET /api/v1/me says which you have. " + advice);
+        "Your roles do not allow this. GET /api/v1/me lists your roles. " + advice);
   }
 
-  /** Shows people that there is no such cluster, for all that they may know. */
+  /** Shows the not-found page for a cluster that the user may not see. */
   static void sendNoCluster(
       HttpServletRequest request, HttpServletResponse response, String cluster)
       throws IOException, ServletException {
     request.setAttribute("missing", "There is no cluster called " + cluster);
     request.setAttribute(
-        "advice", "It may have been deleted, or your roles do not show it to you.");
+        "advice", "It may have been deleted, or you may not have permission to see it.");
     response.setStatus(HttpServletResponse.SC_NOT_FOUND);
     request.getRequestDispatcher("/missing.xhtml").forward(request, response);
   }
 
-  /** Shows people that they may not, on the page for what is missing. */
+  /** Shows the access-denied page. */
   static void sendPage(HttpServletRequest request, HttpServletResponse response, String advice)
       throws IOException, ServletException {
-    request.setAttribute("missing", "You may not do this");
+    request.setAttribute("missing", "Access denied");
     request.setAttribute("advice", "Your roles do not allow it. " + advice);
     response.setStatus(HttpServletResponse.SC_FORBIDDEN);
     request.getRequestDispatcher("/missing.xhtml").forward(request, response);
   }
 
   /**
-   * Empty where there is nothing to refuse.
+   * Returns the error for a decision, or empty if the request is allowed.
    *
-   * @param advice what to ask for, and whom
+   * @param advice which role to request, and from whom
    */
   static Optional<Problem> of(Permission verdict, Supplier<String> advice) {
     return switch (verdict) {

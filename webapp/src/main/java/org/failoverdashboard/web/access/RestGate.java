@@ -25,15 +25,15 @@ import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the gate for every REST request, once it is known which resource would answer: what JAX-RS
- * itself found, never a reading of our own of the address.
+ * Authorizes every REST request. It uses the resource method that JAX-RS matched and never parses
+ * the URL itself.
  */
 @Provider
 @Priority(Priorities.AUTHORIZATION)
 public class RestGate implements ContainerRequestFilter {
   private static final String CLUSTERS = "/clusters/{";
 
-  /** What each method of a resource is for, found by reflection once. */
+  /** Caches the rule of each resource method, which is found by reflection. */
   private static final Map<Found, Asked> KNOWN = new ConcurrentHashMap<>();
 
   private record Found(Class<?> type, Method method) {}
@@ -50,7 +50,7 @@ public class RestGate implements ContainerRequestFilter {
     Asked asked = asked(resource.getResourceClass(), resource.getResourceMethod());
     Identity who =
         RequestIdentity.in(request)
-            .orElseThrow(() -> new IllegalStateException("REST was asked by nobody"));
+            .orElseThrow(() -> new IllegalStateException("The REST request is not authenticated"));
     String cluster = cluster(asked.template(), context);
     Permission verdict = gate.check(who, asked.operation(), asked.words(), cluster);
     Refusals.of(verdict, () -> holders.advice(asked.operation(), cluster))
@@ -74,7 +74,7 @@ public class RestGate implements ContainerRequestFilter {
         .build();
   }
 
-  /** The name of the parameter is the resource's affair; its place is not. */
+  /** Finds the cluster parameter by position, because resources name it differently. */
   private static @Nullable String cluster(String template, ContainerRequestContext context) {
     if (!template.startsWith(CLUSTERS)) {
       return null;
@@ -83,7 +83,7 @@ public class RestGate implements ContainerRequestFilter {
     return context.getUriInfo().getPathParameters().getFirst(name);
   }
 
-  /** {@code /regions/{code}} of a class and its method. */
+  /** Returns the path template of a resource method, such as {@code /regions/{code}}. */
   static String template(Class<?> type, Method method) {
     String path =
         Stream.of(type.getAnnotation(Path.class), method.getAnnotation(Path.class))
@@ -95,7 +95,7 @@ public class RestGate implements ContainerRequestFilter {
     return path.isEmpty() ? "/" : path;
   }
 
-  /** Those of its annotations; the request may say HEAD where they say GET. */
+  /** Returns the annotated HTTP methods. A HEAD request may match a GET method. */
   static Stream<String> methods(Method method) {
     return List.of(method.getAnnotations()).stream()
         .map(annotation -> annotation.annotationType().getAnnotation(HttpMethod.class))

@@ -5,7 +5,7 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.access.api.Visible;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 
-/** Which regions whoever sent the request may see: those where clusters stand that they see. */
+/** Decides which regions the caller may see: those with a node of a visible cluster. */
 @ApplicationScoped
 public class SeenRegions {
   @Inject private Caller caller;

@@ -19,9 +19,8 @@ import org.failoverdashboard.web.security.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses forms that no page of ours sent. PrimeFaces adds the nonce of the page to each and wants
- * it back only when it writes the answer, after all that the form asks was done; so it is looked
- * for before Faces begins.
+ * Rejects Faces form submissions without a valid view state or a well-formed nonce. PrimeFaces
+ * checks its nonce only after the action has run, so this filter checks it first.
  */
 @WebFilter(urlPatterns = "/*", asyncSupported = true)
 public class SentForms extends HttpFilter {
@@ -33,9 +32,9 @@ public class SentForms extends HttpFilter {
       Problem.of(
           "not-our-form",
           HttpServletResponse.SC_BAD_REQUEST,
-          "The form cannot be taken",
-          "jakarta.faces.ViewState or primefaces.nonce is missing, or not as a page of ours writes"
-              + " it. Nothing was done. Open the page again and send the form from there; programs"
+          "Invalid form submission",
+          "jakarta.faces.ViewState or primefaces.nonce is missing or invalid. Nothing"
+              + " was changed. Reload the page and submit the form again. API clients should"
               + " use /api/v1.");
 
   @Inject private transient ProblemWriter problems;

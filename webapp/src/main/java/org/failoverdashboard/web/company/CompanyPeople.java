@@ -6,15 +6,15 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.access.api.ExternalPeople.SignIn;
 import org.failoverdashboard.access.api.Identity;
 
-/** How people of a company may be called, and which of them come in. */
+/** Username and admission rules shared by OIDC and LDAP sign-in. */
 public final class CompanyPeople {
-  /** What a name may hold besides letters and digits, for people. */
+  /** The characters allowed besides letters and digits, as shown in error messages. */
   public static final String NAME_SIGNS = ". _ @ + - ' ! ^ and single spaces";
 
   /**
-   * Letters of all scripts with their marks, and what Entra ID, Google and Active Directory allow
-   * besides, as far as it cannot break out of an address, a log or a page. Liberty takes no {@code
-   * #} in an address, encoded or not, and {@code ~} stands before the company's label.
+   * Allows letters of all scripts, and those special characters of Entra ID, Google and Active
+   * Directory that are safe in URLs, logs and pages. Liberty rejects {@code #} in a URL even when
+   * encoded, and {@code ~} separates the provider's label.
    */
   private static final Pattern NAME =
       Pattern.compile(
@@ -22,21 +22,23 @@ public final class CompanyPeople {
 
   private CompanyPeople() {}
 
-  /** As it is written here; empty for what is no name. */
+  /** Returns the normalized name, or an empty string if it is invalid. */
   public static String name(String said) {
     String name = Normalizer.normalize(said.strip(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
     return NAME.matcher(name).matches() ? name : "";
   }
 
-  /** Lets in whom a provider or a directory vouched for, unless something here is against it. */
+  /** Returns the external user's identity, unless the account is disabled or the name is taken. */
   public static Identity admitted(SignIn arrived) throws RefusedException {
     return switch (arrived) {
       case SignIn.Welcome(Identity who) -> who;
       case SignIn.Disabled(String name) ->
-          throw new RefusedException(SignInRefusal.DISABLED, "Disabled here", name);
+          throw new RefusedException(SignInRefusal.DISABLED, "The account is disabled", name);
       case SignIn.NameTaken(String name) ->
           throw new RefusedException(
-              SignInRefusal.NAME_TAKEN, "Somebody else from there had this name before", name);
+              SignInRefusal.NAME_TAKEN,
+              "Another account from this identity provider already has this name",
+              name);
     };
   }
 }

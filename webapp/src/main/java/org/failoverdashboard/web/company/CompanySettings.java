@@ -13,18 +13,15 @@ import org.failoverdashboard.access.api.RoleMap;
 import org.failoverdashboard.access.api.RoleMap.BadRoleMapException;
 import org.failoverdashboard.access.api.Sessions;
 
-/**
- * The variables by which a company's people are let in, from wherever they come, and everything
- * that is wrong with them at once, each by its name.
- */
+/** Reads the settings common to OIDC and LDAP, and collects their validation errors. */
 public final class CompanySettings {
-  /** Hosts to which nothing goes over a wire. */
+  /** The loopback host names. */
   public static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
   private static final Duration SHORTEST = Duration.ofMinutes(5);
   private static final Duration USUAL = Duration.ofHours(8);
 
-  /** Never part of the name of somebody with a password: {@code ~} goes before it. */
+  /** The label follows a {@code ~} in usernames, so they cannot collide with local ones. */
   private static final Pattern LABEL = Pattern.compile("[a-z0-9]([a-z0-9.-]{0,62}[a-z0-9])?");
 
   private final String prefix;
@@ -32,20 +29,20 @@ public final class CompanySettings {
   private final List<String> wrong = new ArrayList<>();
 
   /**
-   * @param prefix of all names, such as {@code FAILOVER_OIDC_}
-   * @param given the value of a variable, by its whole name
+   * @param prefix the prefix of all variables, such as {@code FAILOVER_OIDC_}
+   * @param given looks up a variable by its full name
    */
   public CompanySettings(String prefix, Function<String, Optional<String>> given) {
     this.prefix = prefix;
     this.given = given;
   }
 
-  /** Stripped; empty where nothing is said. */
+  /** Returns the trimmed value, or empty if it is unset or blank. */
   public Optional<String> text(String name) {
     return given.apply(prefix + name).map(String::strip).filter(value -> !value.isEmpty());
   }
 
-  /** Empty, which is wrong, where nothing is said. */
+  /** Returns the value. If it is unset, records an error and returns an empty string. */
   public String required(String name, String advice) {
     Optional<String> value = text(name);
     if (value.isEmpty()) {
@@ -55,9 +52,9 @@ public final class CompanySettings {
   }
 
   /**
-   * What people and sessions from there are told apart by.
+   * Returns the label that identifies the provider in usernames.
    *
-   * @param usual where none is given
+   * @param usual the default
    */
   public String label(String usual) {
     String label = text("LABEL").orElse(usual);
@@ -67,10 +64,10 @@ public final class CompanySettings {
     return label;
   }
 
-  /** Which groups may do what. */
+  /** Returns the mapping of groups to roles. */
   public RoleMap roles() {
     String text =
-        required("ROLES", "say which groups may do what: dba=admin; on-call=operator; all=viewer");
+        required("ROLES", "map groups to roles, such as dba=admin; on-call=operator; all=viewer");
     try {
       return text.isEmpty() ? new RoleMap(Map.of()) : RoleMap.parse(text);
     } catch (BadRoleMapException bad) {
@@ -88,23 +85,23 @@ public final class CompanySettings {
         return life;
       }
     } catch (DateTimeParseException nonsense) {
-      // Told below.
+      // Reported below.
     }
-    wrong("SESSION", "\"" + text + "\" is no time from PT5M (five minutes) to PT12H");
+    wrong("SESSION", "\"" + text + "\" must be a duration from PT5M (five minutes) to PT12H");
     return USUAL;
   }
 
-  /** Something is wrong with one of these variables. */
+  /** Records an error in a variable with this prefix. */
   public void wrong(String name, String reason) {
     wrong(prefix + name + " " + reason + ".");
   }
 
-  /** Something is wrong with what goes with them. */
+  /** Records an error in a related setting. */
   public void wrong(String sentence) {
     wrong.add(sentence);
   }
 
-  /** What, where, and what to do; empty where nothing was found. */
+  /** Returns the recorded errors. */
   public List<String> wrong() {
     return List.copyOf(wrong);
   }

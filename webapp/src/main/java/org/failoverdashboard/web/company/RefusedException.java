@@ -2,7 +2,7 @@ package org.failoverdashboard.web.company;
 
 import org.jspecify.annotations.Nullable;
 
-/** Somebody does not get in, whom a provider or a directory may have vouched for. */
+/** Thrown when an OIDC or LDAP sign-in is refused. */
 public final class RefusedException extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -10,14 +10,14 @@ public final class RefusedException extends Exception {
   private final @Nullable String name;
 
   /**
-   * @param detail for the history and the log; without secrets, and without what strangers wrote
+   * @param detail for the audit event and the log; must not contain secrets or untrusted text
    */
   public RefusedException(SignInRefusal refusal, String detail) {
     this(refusal, detail, null);
   }
 
   /**
-   * @param name of who it was, as far as that is known for sure
+   * @param name the username, if it has been verified
    */
   public RefusedException(SignInRefusal refusal, String detail, @Nullable String name) {
     super(detail);

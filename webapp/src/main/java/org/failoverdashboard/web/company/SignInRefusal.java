@@ -2,43 +2,40 @@ package org.failoverdashboard.web.company;
 
 import java.util.Locale;
 
-/**
- * Why somebody of a company does not get in; told on the sign-in page, whose address may have the
- * {@link #word}.
- */
+/** The reasons why an OIDC or LDAP sign-in can fail, with the message for the sign-in page. */
 public enum SignInRefusal {
-  /** What came back is not what this browser was sent for: another one's link, or an old one. */
+  /** The callback is expired or belongs to another browser. */
   STALE(
-      "This sign-in was not begun in this browser, or more than ten minutes ago, or was used"
-          + " before. Begin it again."),
-  /** The provider itself says no. */
-  DENIED("The provider did not let you in. Try again, or ask whoever runs it."),
-  /** The token that the provider gave does not hold what it must. */
+      "This sign-in has expired, was already used, or was started in another browser."
+          + " Sign in again."),
+  /** The identity provider denied the request. */
+  DENIED("The identity provider denied the sign-in. Try again, or contact its administrator."),
+  /** The identity provider's response failed validation. */
   INVALID(
-      "What the provider answered cannot be trusted, so nobody was signed in. The program's log"
-          + " says what is wrong with it; tell %s."),
+      "Sign-in failed because the identity provider's response could not be verified."
+          + " Ask %s to check the Failover Dashboard log."),
   NO_ROLE(
-      "You are known, but none of your groups has a right here. Ask %s to put you into one that has,"
-          + " or to give one of yours a right."),
+      "None of your groups has access to Failover Dashboard. Ask %s to add you to a"
+          + " group with access, or to grant a role to one of your groups."),
   TOO_MANY_GROUPS(
-      "You are in more groups than the provider tells, so nobody knows here which they are. Ask %s"
-          + " to have it tell the groups of this application alone, or roles: see docs/sign-in.md."),
+      "The identity provider did not send your groups because there are too many. Ask"
+          + " %s to configure it to send only this application's groups or roles: see"
+          + " docs/sign-in.md."),
   NO_NAME(
-      "The provider does not tell what you are called, or something that cannot be a name here."
-          + " Ask %s to look at FAILOVER_OIDC_NAME_CLAIM."),
+      "The identity provider did not send a valid username. Ask %s to check"
+          + " FAILOVER_OIDC_NAME_CLAIM."),
   NAME_TAKEN(
-      "Somebody else of your name came from there before, and nobody inherits another one's history."
-          + " Ask %s to delete that one on the page Access."),
-  PASSWORD_OVER("Your password there has expired or must be changed. Change it there first."),
-  DISABLED("You are disabled here. Ask %s to enable you on the page Access."),
-  AWAY("The provider does not answer. Try again in a minute, or sign in with name and password."),
+      "Another account from this identity provider already has your username. Ask %s to"
+          + " delete that account on the Access page."),
+  PASSWORD_OVER(
+      "Your directory password has expired or must be changed. Change it, then sign in again."),
+  DISABLED("Your account is disabled. Ask %s to enable it on the Access page."),
+  AWAY("The identity provider is unavailable. Try again in a minute, or sign in with a password."),
   DATABASE_AWAY(
-      "The control database does not answer, and nobody can come in from a provider until it does."
-          + " The administrator of the configuration can sign in with name and password."),
-  BUSY("Too many people are signing in at this moment. Try again in a few seconds."),
-  MISCONFIGURED(
-      "Signing in at a provider is configured wrongly; the program's log says what is wrong and"
-          + " what to do.");
+      "Single sign-on requires the control database, which is unavailable. The"
+          + " administrator defined in the configuration can still sign in with a password."),
+  BUSY("Too many sign-ins are in progress. Try again in a few seconds."),
+  MISCONFIGURED("Single sign-on is misconfigured. See the Failover Dashboard log for details.");
 
   private final String advice;
 
@@ -46,15 +43,15 @@ public enum SignInRefusal {
     this.advice = advice;
   }
 
-  /** As it stands in an address. */
+  /** Returns the value used in URLs. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
-   * What happened and what to do, for whoever wanted in.
+   * Returns the message for the user.
    *
-   * @param whom to ask
+   * @param whom the administrators to contact
    */
   public String advice(String whom) {
     return advice.replace("%s", whom);

@@ -10,16 +10,15 @@ import javax.net.ssl.TrustManagerFactory;
 import org.failoverdashboard.regions.api.network.Authorities;
 
 /**
- * Connections over TLS to a company's provider or directory, which trust those who sign
- * certificates for all the world, or those of a file. Liberty's own trust holds its own certificate
- * alone.
+ * Creates TLS socket factories for identity providers. They trust Java's default CAs or those in a
+ * file, because Liberty's trust store holds only its own certificate.
  */
 public final class TrustedSockets {
   private TrustedSockets() {}
 
   /**
-   * @param authorities file with certificates (PEM); empty for those that Java knows
-   * @throws IOException when the file cannot be read, or holds no certificate
+   * @param authorities a PEM file of trusted CAs; empty for Java's defaults
+   * @throws IOException if the file cannot be read or contains no certificate
    */
   public static SSLSocketFactory of(Optional<String> authorities) throws IOException {
     try {

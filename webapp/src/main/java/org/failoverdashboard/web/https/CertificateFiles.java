@@ -14,21 +14,20 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Keeps Liberty's key store like a certificate and a key in files of their own: Liberty reads no
- * such files, and reads its key store again when that changes.
+ * Copies a PEM certificate and key into Liberty's key store. Liberty cannot read PEM files, but it
+ * reloads its key store on change.
  *
- * @param store is replaced as a whole, so that nobody reads half of it
+ * @param store the key store, which is replaced atomically
  */
 record CertificateFiles(Path certificates, Path key, Path store, String password) {
   /** Some file systems keep whole seconds. */
   private static final long LATER_MS = 1_000;
 
   /**
-   * Puts into the key store what stands in the files, unless it is there. What was there before
-   * stays where something is wrong with them.
+   * Updates the key store if the files have changed. Invalid files leave it unchanged.
    *
-   * @return whether something was put there
-   * @throws IOException with what is wrong and what to do
+   * @return whether the key store was updated
+   * @throws IOException if the files are invalid
    */
   boolean follow() throws IOException {
     PemPair pair = PemPair.read(certificates, key);
@@ -48,15 +47,15 @@ record CertificateFiles(Path certificates, Path key, Path store, String password
   }
 
   /**
-   * Has Liberty read its key store again. It does so when the file's time changes, and at its first
-   * start the file may have been replaced just before it began to look.
+   * Makes Liberty reload the key store by changing its timestamp. At first startup, the file may
+   * have been replaced just before Liberty began polling it.
    */
   void touch() throws IOException {
     long later = Files.getLastModifiedTime(store).toMillis() + LATER_MS;
     Files.setLastModifiedTime(store, FileTime.fromMillis(later));
   }
 
-  /** The chain that is there; empty where none can be read. */
+  /** Returns the stored chain, or an empty list if it cannot be read. */
   private List<Certificate> stored() {
     if (!Files.exists(store)) {
       return List.of();

@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Looks every few seconds whether the certificate's files have changed, where some are named. */
+/** Checks the configured HTTPS certificate files for changes every few seconds. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -54,8 +54,8 @@ public class CertificateTimer {
     if (certificates.isPresent() != key.isPresent()) {
       LOG.log(
           Level.ERROR,
-          "FAILOVER_HTTPS_CERTIFICATE_FILE and FAILOVER_HTTPS_KEY_FILE go together: the other one is"
-              + " missing, and neither is used");
+          "FAILOVER_HTTPS_CERTIFICATE_FILE and FAILOVER_HTTPS_KEY_FILE must be set"
+              + " together. Only one is set, so it is ignored.");
       return;
     }
     files =
@@ -76,7 +76,7 @@ public class CertificateTimer {
     try {
       boolean changes = one.follow();
       if (changes) {
-        LOG.log(Level.INFO, "HTTPS shows the certificate in {0} from now on", one.certificates());
+        LOG.log(Level.INFO, "HTTPS now uses the certificate in {0}", one.certificates());
       } else if (changed) {
         one.touch();
       }
@@ -87,10 +87,13 @@ public class CertificateTimer {
     }
   }
 
-  /** Once, however often it is looked at. */
+  /** Logs an error unless it repeats the previous one. */
   private void tell(String wrong) {
     if (!wrong.equals(told)) {
-      LOG.log(Level.ERROR, "HTTPS shows the certificate that it had: {0}", wrong);
+      LOG.log(
+          Level.ERROR,
+          "Cannot load the HTTPS certificate, so the previous one stays in use: {0}",
+          wrong);
       told = wrong;
     }
   }

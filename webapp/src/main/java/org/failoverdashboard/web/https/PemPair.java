@@ -33,7 +33,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A certificate and its key, from files as certificate authorities hand them out.
+ * A certificate chain and its private key, read from PEM files.
  *
  * @param chain the server's certificate first
  */
@@ -41,15 +41,15 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (|RSA |EC )PRIVATE KEY-----([^-]*)-----END \\1PRIVATE KEY-----");
 
-  /** What may stand among certificates, and Java takes for one that is damaged. */
+  /** Other PEM blocks, which Java would treat as damaged certificates. */
   private static final Pattern OTHERS =
       Pattern.compile("(?s)-----BEGIN ([A-Z0-9 ]*(?:KEY|PARAMETERS))-----.*?-----END \\1-----");
 
-  /** What a key of that kind signs with (Java Security Standard Algorithm Names). */
+  /** The signature algorithm for each key type (Java Security Standard Algorithm Names). */
   private static final Map<String, String> SIGNING =
       Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
-  /** The names of the kinds (RFC 3279, 2.3.1 and 2.3.5). */
+  /** The OIDs of the key types (RFC 3279, 2.3.1 and 2.3.5). */
   private static final String RSA = "1.2.840.113549.1.1.1";
 
   private static final String EC = "1.2.840.10045.2.1";
@@ -62,7 +62,7 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
   }
 
   /**
-   * @throws IOException with what is wrong and what to do
+   * @throws IOException if a file is invalid or the key matches no certificate
    */
   static PemPair read(Path certificates, Path key) throws IOException {
     PrivateKey own = key(key);
@@ -73,13 +73,13 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
             .findFirst()
             .orElseThrow(() ->
                 new IOException(
-                    "the key in " + key + " is not that of a certificate in " + certificates));
+                    "the key in " + key + " does not match any certificate in " + certificates));
     return new PemPair(own, chain(leaf, all));
   }
 
   /**
-   * Each followed by who signed it, in whatever order they stand, and without those that do not
-   * belong: a key store takes them so alone (Java's PKCS12KeyStore).
+   * Orders the chain from leaf to root and drops unrelated certificates, as Java's PKCS12KeyStore
+   * requires.
    */
   private static List<Certificate> chain(X509Certificate leaf, List<X509Certificate> all) {
     List<Certificate> chain = new ArrayList<>();
@@ -111,9 +111,9 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
         return all;
       }
     } catch (CertificateException unreadable) {
-      throw new IOException(file + " holds no certificates (PEM) that can be read", unreadable);
+      throw new IOException(file + " contains no readable PEM certificate", unreadable);
     }
-    throw new IOException(file + " holds no certificate (PEM)");
+    throw new IOException(file + " contains no PEM certificate");
   }
 
   private static PrivateKey key(Path file) throws IOException {
@@ -121,25 +121,26 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
     if (!found.find()) {
       throw new IOException(
           file
-              + " holds no key without a password (PEM); make one by:"
-              + " openssl pkcs8 -topk8 -nocrypt -in KEY -out NEW");
+              + " contains no unencrypted PEM key; convert the key with: openssl pkcs8"
+              + " -topk8 -nocrypt -in KEY -out NEW");
     }
     PKCS8EncodedKeySpec spec = new PKCS8EncodedKeySpec(pkcs8(file, found));
     for (String kind : SIGNING.keySet()) {
       try {
         return KeyFactory.getInstance(kind).generatePrivate(spec);
       } catch (InvalidKeySpecException another) {
-        // The next kind then.
+        // Try the next key type.
       } catch (GeneralSecurityException missing) {
-        throw new IOException("this Java has no keys of the kind " + kind, missing);
+        throw new IOException("this Java runtime does not support the key type " + kind, missing);
       }
     }
-    throw new IOException(file + " holds a key of none of the kinds " + SIGNING.keySet());
+    throw new IOException(
+        file + " contains an unsupported key type; use one of " + SIGNING.keySet());
   }
 
   /**
-   * What cert-manager writes unless told otherwise, and openssl for long, is the key alone: PKCS #1
-   * (RFC 8017, A.1.2) or SEC 1 (RFC 5915). PKCS #8 says before it of what kind it is (RFC 5208, 5).
+   * Wraps a PKCS #1 (RFC 8017, A.1.2) or SEC 1 (RFC 5915) key as PKCS #8 (RFC 5208, 5).
+   * cert-manager and older OpenSSL versions write those formats by default.
    */
   private static byte[] pkcs8(Path file, Matcher found) throws IOException {
     try {
@@ -150,7 +151,7 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
         default -> key;
       };
     } catch (ASN1Exception | IllegalArgumentException damaged) {
-      throw new IOException(file + " holds a damaged key", damaged);
+      throw new IOException(file + " contains a damaged key", damaged);
     }
   }
 
@@ -200,7 +201,7 @@ record PemPair(PrivateKey key, List<Certificate> chain) {
       store.store(bytes, password.toCharArray());
       return bytes.toByteArray();
     } catch (GeneralSecurityException impossible) {
-      throw new IOException("they do not fit into a key store", impossible);
+      throw new IOException("cannot write the certificate and key to a key store", impossible);
     }
   }
 

@@ -1,10 +1,10 @@
 package org.failoverdashboard.web.ldap;
 
-/** The directory cannot say whether name and password belong together. */
+/** Thrown when credentials cannot be checked because the LDAP directory is unavailable. */
 public final class DirectoryAwayException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public DirectoryAwayException(String place, Throwable cause) {
-    super(place + " does not answer as it should", cause);
+    super(place + " is unavailable or returned an error", cause);
   }
 }

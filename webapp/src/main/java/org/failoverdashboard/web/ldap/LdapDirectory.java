@@ -32,9 +32,8 @@ import org.failoverdashboard.web.company.SignInRefusal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a directory whose name and password belong together (LDAP, RFC 4511). A name that nobody has
- * takes the same way as a wrong password: it is looked up, and then somebody tries to sign in as an
- * entry, which is not there.
+ * Verifies passwords and looks up groups in an LDAP directory (RFC 4511). An unknown name takes the
+ * same steps as a wrong password: a search, then a bind to a nonexistent entry.
  */
 final class LdapDirectory {
   private static final System.Logger LOG = System.getLogger(LdapDirectory.class.getName());
@@ -43,28 +42,26 @@ final class LdapDirectory {
   static final String GUID = "objectGUID";
 
   /**
-   * All groups with those that they are in, which Active Directory tells to whoever asks for the
-   * very entry ([MS-ADTS], 3.1.1.4.5); other directories know no such attribute.
+   * Active Directory's transitive group list, returned only for a base search ([MS-ADTS],
+   * 3.1.1.4.5). Other directories lack it.
    */
   private static final String ALL_GROUPS = "msds-memberOfTransitive";
 
   /**
-   * Of one's primary group Active Directory tells the number alone. It is not in {@code memberOf},
-   * from which all other groups are found, so those that it is in have to be asked for.
+   * Active Directory gives only the id of the primary group. That group is not in {@code memberOf},
+   * so it and its parents need separate queries.
    */
   private static final String PRIMARY_GROUP = "primaryGroupID";
 
   private static final String SID = "objectSid";
 
-  /**
-   * What groups of POSIX accounts call their members; its letters' case counts there (RFC 2307).
-   */
+  /** The case-sensitive name by which POSIX groups list members (RFC 2307). */
   private static final String UID = "uid";
 
-  /** Of one's primary group a POSIX account tells the number alone, too. */
+  /** The id of a POSIX account's primary group. */
   private static final String GID = "gidNumber";
 
-  /** So deep may groups be in groups. */
+  /** The maximum depth of nested groups. */
   private static final int DEPTH = 10;
 
   private static final Set<ResultCode> NO =
@@ -81,11 +78,11 @@ final class LdapDirectory {
   private final LdapServers servers;
 
   /**
-   * Who showed the right password.
+   * An authenticated LDAP user.
    *
-   * @param subject who that is to the directory
-   * @param former what earlier releases took for that
-   * @param groups their names and their first parts alone, {@link #spelled}
+   * @param subject the user's id in the directory
+   * @param former the id that earlier releases used
+   * @param groups the DN and first RDN value of each group, normalized by {@link #spelled}
    */
   record Found(String subject, String former, List<String> groups) {
     Found {
@@ -94,8 +91,7 @@ final class LdapDirectory {
   }
 
   /**
-   * @param trusting makes connections over TLS to whoever shows a certificate that counts; whether
-   *     it is that of the host is looked at here
+   * @param trusting validates the certificate chain; the host name is verified separately
    */
   LdapDirectory(LdapSettings settings, SSLSocketFactory trusting, Time time) {
     this.settings = settings;
@@ -103,9 +99,9 @@ final class LdapDirectory {
   }
 
   /**
-   * @return empty when name and password do not belong together
-   * @throws LDAPException when the directory cannot say
-   * @throws RefusedException when they do, and the directory lets nobody in by that password
+   * @return empty if the name or password is wrong
+   * @throws LDAPException if the directory is unavailable
+   * @throws RefusedException if the password has expired or must be changed
    */
   Optional<Found> byPassword(String name, String password) throws LDAPException, RefusedException {
     LdapServers.Line line = servers.connect();
@@ -130,7 +126,7 @@ final class LdapDirectory {
     }
   }
 
-  /** Null where nobody, or more than one, has that name; the log tells of the latter. */
+  /** Returns null unless exactly one entry matches. Multiple matches are logged. */
   private @Nullable SearchResultEntry entry(LDAPConnection connection, String name)
       throws LDAPException {
     Filter filter = Filter.create(settings.filter().replace("{0}", Filter.encodeValue(name)));
@@ -149,18 +145,18 @@ final class LdapDirectory {
     }
   }
 
-  /** As below the root of FreeIPA, which shows everybody a second time for old clients. */
+  /** This happens at the root of FreeIPA, which lists every user twice for legacy clients. */
   private @Nullable SearchResultEntry several() {
     LOG.log(
         System.Logger.Level.WARNING,
         "FAILOVER_LDAP_FILTER finds several entries for one name below "
             + settings.people()
-            + "; name a narrower FAILOVER_LDAP_PEOPLE");
+            + "; set FAILOVER_LDAP_USERS to a narrower base DN");
     return null;
   }
 
   /**
-   * An empty password would be a sign-in as nobody, which directories let pass (RFC 4513, 5.1.2).
+   * Never sends an empty password, which directories accept as an anonymous bind (RFC 4513, 5.1.2).
    */
   private boolean isOf(
       LDAPConnection connection, @Nullable SearchResultEntry entry, String name, String password)
@@ -187,16 +183,16 @@ final class LdapDirectory {
   }
 
   /**
-   * To whoever shows the right password Active Directory says why it counts no more, by the number
-   * of the error: 0x532 for one that has expired, 0x773 for one to be changed at the first sign-in
-   * ([MS-ERREF], 2.2). Others have a control for it (draft-vchu-ldap-pwd-policy).
+   * Detects an expired password. Active Directory reports 0x532 (expired) or 0x773 (must be
+   * changed) if the password is otherwise correct ([MS-ERREF], 2.2). Other servers use a control
+   * (draft-vchu-ldap-pwd-policy).
    */
   private static boolean isOver(LDAPException failed) {
     return failed.getResponseControl(PasswordExpiredControl.PASSWORD_EXPIRED_OID) != null
         || OVER.matcher(String.valueOf(failed.getDiagnosticMessage())).find();
   }
 
-  /** Earlier releases took every identifier for text, and people without one for their entries. */
+  /** Earlier releases read every id as text, and used the DN if there was none. */
   private Found found(SearchResultEntry entry, List<String> groups) {
     @Nullable String id =
         settings.ids().stream().filter(entry::hasAttribute).findFirst().orElse(null);
@@ -212,7 +208,7 @@ final class LdapDirectory {
         && text.chars().noneMatch(Character::isISOControl)) {
       return new Found(text, entry.getDN(), groups);
     }
-    // PostgreSQL keeps no text with U+0000, so nobody is known by one.
+    // PostgreSQL cannot store U+0000 in text, so no stored subject contains it.
     return new Found(
         HexFormat.of().formatHex(value), text.indexOf(0) < 0 ? text : entry.getDN(), groups);
   }
@@ -229,7 +225,7 @@ final class LdapDirectory {
     return new UUID(high, parts.order(ByteOrder.BIG_ENDIAN).getLong()).toString();
   }
 
-  /** Those that the entry names, and those that name it or a group that it is in. */
+  /** Returns the user's direct and nested groups. */
   private List<String> groups(LDAPConnection connection, String dn, String name)
       throws LDAPException {
     @Nullable SearchResultEntry entry =
@@ -286,9 +282,8 @@ final class LdapDirectory {
   }
 
   /**
-   * Of {@code uniqueMember} OpenLDAP has no index unless somebody makes one, and would read every
-   * group; the classes that have it are indexed (RFC 4519, 3.6; Univention's groups are the
-   * second).
+   * OpenLDAP does not index {@code uniqueMember} by default, so the filter adds the indexed object
+   * classes that have it (RFC 4519, 3.6; Univention uses {@code posixGroup}).
    */
   private static List<Filter> havingMembers(Stream<String> members) {
     return members
@@ -313,7 +308,7 @@ final class LdapDirectory {
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
-  /** Its identifier is that of the person with another last number ([MS-DTYP], 2.4.2.2). */
+  /** The group's SID is the user's SID with a different last component ([MS-DTYP], 2.4.2.2). */
   private Optional<String> primaryGroup(LDAPConnection connection, SearchResultEntry entry)
       throws LDAPException {
     @Nullable Integer number = entry.getAttributeValueAsInteger(PRIMARY_GROUP);
@@ -337,7 +332,7 @@ final class LdapDirectory {
         .findFirst();
   }
 
-  /** {@code dc=example,dc=com} of wherever people stand. */
+  /** Returns the domain part of the user base DN, such as {@code dc=example,dc=com}. */
   private String domain() throws LDAPException {
     DN people = new DN(settings.people());
     DN domain =
@@ -361,7 +356,7 @@ final class LdapDirectory {
     }
   }
 
-  /** Directories take names for the same whatever their letters' case (RFC 4517, 4.2.11). */
+  /** Normalizes a group name. LDAP names are case-insensitive (RFC 4517, 4.2.11). */
   static String spelled(String group) {
     try {
       return new DN(group).toNormalizedString();

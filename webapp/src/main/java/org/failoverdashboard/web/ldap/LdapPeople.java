@@ -25,14 +25,14 @@ import org.failoverdashboard.web.company.TrustedSockets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * People of the directory of the configuration, where it names one. What is wrong with it is told
- * in the log when the program starts; the program goes on without.
+ * Authenticates users against the configured LDAP directory, if any. Configuration errors are
+ * logged at startup and disable only LDAP sign-in.
  */
 @ApplicationScoped
 public class LdapPeople {
   private static final System.Logger LOG = System.getLogger(LdapPeople.class.getName());
 
-  /** No answer of "no" comes sooner: how long the directory took tells nothing of names. */
+  /** The minimum duration of a rejection, so that timing does not reveal which names exist. */
   private static final Duration AT_LEAST = Duration.ofMillis(400);
 
   private record Ready(LdapSettings settings, LdapDirectory directory) {}
@@ -43,7 +43,7 @@ public class LdapPeople {
   private @Nullable Ready ready;
 
   void started(@Observes Startup startup) {
-    // Being called makes it, and that tells what is wrong.
+    // Observing startup creates this bean, which logs configuration errors.
   }
 
   @PostConstruct
@@ -68,40 +68,39 @@ public class LdapPeople {
   }
 
   private static void tell(String wrong) {
-    LOG.log(System.Logger.Level.ERROR, "Nobody can sign in by the directory: " + wrong);
+    LOG.log(System.Logger.Level.ERROR, "LDAP sign-in is disabled: " + wrong);
   }
 
-  /** Whether the configuration names a directory, rightly. */
+  /** Returns whether a directory is configured correctly. */
   public boolean isThere() {
     return ready != null;
   }
 
   /**
-   * Whether that one, who gave a password, comes from the directory. The name does not change with
-   * the label.
+   * Returns whether a user who signed in with a password is an LDAP user. The label is not
+   * compared, because names keep their original label.
    */
   public boolean isOf(Identity person) {
     Ready asked = ready;
     return asked != null && person.name().contains("~");
   }
 
-  /** How long a session of these people lasts at most. */
+  /** Returns the maximum session lifetime of LDAP users. */
   public Duration life() {
     Ready asked = ready;
     return asked == null ? Sessions.LIFE : asked.settings().life();
   }
 
-  /** Who vouches for people, as administrators are told; empty without a directory. */
+  /** Returns the directory's URL, or an empty string if none is configured. */
   public String issuer() {
     Ready asked = ready;
     return asked == null ? "" : asked.settings().issuer();
   }
 
   /**
-   * @return empty when name and password do not belong together; that takes the same time for a
-   *     name that nobody has
-   * @throws DirectoryAwayException while the directory cannot say
-   * @throws RefusedException when they do, and there is no way in for that one
+   * @return empty if the name or password is wrong; both take equally long
+   * @throws DirectoryAwayException if the directory is unavailable
+   * @throws RefusedException if the credentials are correct but the user may not sign in
    */
   public Optional<Identity> byPassword(String user, String password) throws RefusedException {
     Ready asked = ready;
@@ -127,7 +126,7 @@ public class LdapPeople {
     } catch (LDAPException away) {
       LOG.log(
           System.Logger.Level.WARNING,
-          asked.settings().issuer() + " does not answer as it should: " + away.getMessage());
+          asked.settings().issuer() + " is unavailable or returned an error: " + away.getMessage());
       throw new DirectoryAwayException(asked.settings().issuer(), away);
     }
   }
@@ -139,7 +138,8 @@ public class LdapPeople {
     if (grants.isEmpty()) {
       arrivals.lostAllRights(settings.issuer(), found.subject());
       arrivals.lostAllRights(settings.issuer(), found.former());
-      throw new RefusedException(SignInRefusal.NO_ROLE, "In no group that has a right here", known);
+      throw new RefusedException(
+          SignInRefusal.NO_ROLE, "None of the user's groups is mapped to a role", known);
     }
     return CompanyPeople.admitted(
         arrivals.arrived(

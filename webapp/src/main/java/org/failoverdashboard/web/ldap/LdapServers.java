@@ -24,8 +24,8 @@ import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers of one directory, each at all addresses of its name. Whichever fails is asked last
- * from then on, so that people wait for it once.
+ * Connects to the first available LDAP server, trying every address of each host name. A server
+ * that fails is tried last afterwards, so it delays only one sign-in.
  */
 final class LdapServers {
   private static final int CONNECT_MS = 3_000;
@@ -36,10 +36,10 @@ final class LdapServers {
   private final SSLSocketFactory trusting;
   private final Time time;
 
-  /** Servers and addresses, the latest last. */
+  /** Failed servers and addresses, the most recent last. */
   private final List<Object> failed = new ArrayList<>();
 
-  /** A connection, and where it leads. */
+  /** A connection with its server and address. */
   record Line(LDAPConnection connection, HostPort server, InetSocketAddress address) {}
 
   LdapServers(LdapSettings settings, SSLSocketFactory trusting, Time time) {
@@ -49,14 +49,14 @@ final class LdapServers {
   }
 
   /**
-   * @throws LDAPException with what is wrong with each, when none answers
+   * @throws LDAPException with each server's error, if none responds
    */
   Line connect() throws LDAPException {
     long begun = time.nanoTime();
     List<String> reasons = new ArrayList<>();
     for (HostPort server : failedLast(settings.servers())) {
       if (left(begun, reasons) <= 0) {
-        reasons.add(server + ": not asked, because the others took too long");
+        reasons.add(server + ": not tried, because the other servers took too long");
         continue;
       }
       for (InetSocketAddress address : failedLast(addresses(server, reasons))) {
@@ -74,7 +74,10 @@ final class LdapServers {
     throw new LDAPException(ResultCode.CONNECT_ERROR, String.join("; ", reasons));
   }
 
-  /** For the next one; the first has its time however long its name took to be found. */
+  /**
+   * Returns the timeout for the next attempt. The first gets the full timeout, even after a slow
+   * DNS lookup.
+   */
   private int left(long begun, List<String> reasons) {
     long taken = Duration.ofNanos(time.nanoTime() - begun).toMillis();
     return reasons.isEmpty() ? CONNECT_MS : (int) Math.min(CONNECT_MS, IN_ALL_MS - taken);
@@ -87,7 +90,7 @@ final class LdapServers {
           .toList();
     } catch (UnknownHostException nowhere) {
       failed(server);
-      reasons.add(server + ": no address is known for that name");
+      reasons.add(server + ": cannot resolve the host name");
       return List.of();
     }
   }
@@ -98,7 +101,7 @@ final class LdapServers {
     options.setConnectTimeoutMillis(limit);
     options.setResponseTimeoutMillis(ANSWER_MS);
     options.setFollowReferrals(false);
-    // The library by itself takes a certificate of any other host.
+    // By default the library does not verify the host name.
     options.setSSLSocketVerifier(new HostNameSSLSocketVerifier(true));
     LDAPConnection connection =
         new LDAPConnection(
@@ -121,15 +124,15 @@ final class LdapServers {
     return all.stream().sorted(Comparator.comparingInt(failed::indexOf)).toList();
   }
 
-  /** Did not answer, or not as it should. */
+  /** Moves servers or addresses to the end of the connection order. */
   synchronized void failed(Object... who) {
     failed.removeAll(List.of(who));
     failed.addAll(List.of(who));
   }
 
   /**
-   * Connects to a server that may be stopped in its tracks: its machine still takes connections,
-   * and the library would wait for ever for the first word of TLS.
+   * Creates sockets with a read timeout. A frozen server still accepts connections, and the library
+   * would wait forever for its TLS handshake.
    */
   private static final class LdapSockets extends SocketFactory {
     private final @Nullable SSLSocketFactory tls;
@@ -137,9 +140,9 @@ final class LdapServers {
     private final int limit;
 
     /**
-     * @param tls null where nothing is encrypted from the beginning
-     * @param host whose certificate is asked for
-     * @param limit in milliseconds, for the connection and again for each answer
+     * @param tls null for plain LDAP and StartTLS
+     * @param host the host name for the TLS handshake
+     * @param limit the connect and read timeout in milliseconds
      */
     LdapSockets(@Nullable SSLSocketFactory tls, String host, int limit) {
       this.tls = tls;

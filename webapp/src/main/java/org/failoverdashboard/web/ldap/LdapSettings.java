@@ -7,20 +7,19 @@ import org.failoverdashboard.access.api.RoleMap;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * How people of a directory are found; read by {@link LdapSettingsReader}.
+ * The settings for LDAP sign-in, read by {@link LdapSettingsReader}.
  *
- * @param servers of the one directory; the first that answers is asked
- * @param secrecy how the connection is encrypted
- * @param bindDn who looks people up; empty for nobody in particular
- * @param people below which entry they stand
- * @param filter finds one by name, which stands for {@code {0}}
- * @param ids attributes that never change; the first that a person has counts
- * @param groups the attribute of a person that names the groups
- * @param groupsBelow the entry below which groups are looked for that name their members; empty
- *     where people's entries name all groups
- * @param label what names of people call the directory
- * @param life how long a session lasts at most
- * @param authorities file with certificates (PEM); empty for those that Java knows
+ * @param servers the directory's servers; the first that responds is used
+ * @param secrecy the TLS mode
+ * @param bindDn the account for searches; empty for anonymous
+ * @param people the base DN of users
+ * @param filter the user filter, with {@code {0}} for the name
+ * @param ids immutable id attributes; the first one present is used
+ * @param groups the user attribute that lists groups
+ * @param groupsBelow the base DN for group searches; empty if user entries list all groups
+ * @param label identifies the directory in usernames
+ * @param life the maximum session lifetime
+ * @param authorities a PEM file of trusted CAs; empty for Java's defaults
  */
 record LdapSettings(
     List<HostPort> servers,
@@ -46,18 +45,18 @@ record LdapSettings(
   enum Secrecy {
     /** From the beginning ({@code ldaps}). */
     TLS,
-    /** Before anything is sent but the wish for it (StartTLS, RFC 4511, 4.14). */
+    /** Upgraded before credentials are sent (StartTLS, RFC 4511, 4.14). */
     START_TLS,
-    /** Not at all: to this very machine only. */
+    /** Unencrypted; allowed only on loopback. */
     NONE
   }
 
-  /** Who vouches, as people are told. */
+  /** Returns the directory's URL. */
   String issuer() {
     return (secrecy == Secrecy.TLS ? "ldaps://" : "ldap://") + servers.getFirst();
   }
 
-  /** What somebody of the directory is called here. */
+  /** Returns the local name of an LDAP user. */
   String known(String name) {
     return name + "~" + label;
   }

@@ -12,10 +12,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.web.company.CompanySettings;
 import org.failoverdashboard.web.ldap.LdapSettings.Secrecy;
 
-/**
- * Reads what the configuration says of a directory, and everything that is wrong with it at once,
- * each by the name of its variable. Pure.
- */
+/** Parses the LDAP settings and collects all errors, each with the name of its variable. */
 final class LdapSettingsReader {
   private static final String PREFIX = "FAILOVER_LDAP_";
   private static final int TLS_PORT = 636;
@@ -29,10 +26,10 @@ final class LdapSettingsReader {
   private final CompanySettings company;
 
   /**
-   * What was read.
+   * The result of parsing.
    *
-   * @param settings empty where no directory is named, or something is wrong
-   * @param wrong what, where, and what to do; empty where nothing is
+   * @param settings empty if no directory is configured or there are errors
+   * @param wrong the error messages
    */
   record Read(Optional<LdapSettings> settings, List<String> wrong) {
     Read {
@@ -45,7 +42,7 @@ final class LdapSettingsReader {
   }
 
   /**
-   * @param given the value of a variable, by its whole name
+   * @param given looks up a variable by its full name
    */
   static Read read(Function<String, Optional<String>> given) {
     LdapSettingsReader reader = new LdapSettingsReader(given);
@@ -81,16 +78,16 @@ final class LdapSettingsReader {
         company.text("CA_FILE"));
   }
 
-  /** A password sent in the clear is everybody's on the way; on this very machine nobody is. */
+  /** Allows unencrypted connections only on loopback, where passwords cannot be intercepted. */
   private List<URI> urls(boolean startTls) {
     List<URI> urls = new ArrayList<>();
     for (String text : company.text("URL").orElse("").split("[ ,]+")) {
       Optional<URI> url = url(text, startTls);
       if (url.isEmpty()) {
         company.wrong(
-            "URL", "\"" + text + "\" is no ldaps:// address, such as ldaps://ldap.example.com:636");
+            "URL", "\"" + text + "\" is not an ldaps:// URL, such as ldaps://ldap.example.com:636");
       } else if (!urls.isEmpty() && !url.get().getScheme().equals(urls.getFirst().getScheme())) {
-        company.wrong("URL", "must begin each address alike, with ldaps:// or with ldap://");
+        company.wrong("URL", "must use the same scheme for all servers: ldaps:// or ldap://");
       }
       urls.add(url.orElse(NOWHERE));
     }
@@ -123,22 +120,24 @@ final class LdapSettingsReader {
       return startTls ? Secrecy.START_TLS : Secrecy.NONE;
     }
     if (startTls) {
-      company.wrong(
-          "STARTTLS", "goes with ldap:// alone: ldaps:// is encrypted from the beginning");
+      company.wrong("STARTTLS", "requires ldap://, because ldaps:// is already encrypted");
     }
     return Secrecy.TLS;
   }
 
+  /** The launcher passes FAILOVER_LDAP_USERS on under its original name. */
   private String people() {
-    String people =
-        company.required(
-            "PEOPLE", "name the entry below which people stand, such as ou=people,dc=example");
-    return entry("PEOPLE", people);
+    String base = company.text("PEOPLE").orElse("");
+    if (base.isEmpty()) {
+      company.wrong(
+          "USERS", "is missing: set it to the base DN of users, such as ou=people,dc=example");
+    }
+    return entry("USERS", base);
   }
 
   private String entry(String name, String entry) {
     if (!DN.isValidDN(entry)) {
-      company.wrong(name, "\"" + entry + "\" is no entry's name, such as ou=people,dc=example");
+      company.wrong(name, "\"" + entry + "\" is not a valid DN, such as ou=people,dc=example");
     }
     return entry;
   }
@@ -147,7 +146,7 @@ final class LdapSettingsReader {
     String filter = company.text("FILTER").orElse("(uid={0})");
     if (!filter.contains("{0}") || !filter.startsWith("(") || !isFilter(filter)) {
       company.wrong(
-          "FILTER", "\"" + filter + "\" must be a filter with {0} for the name, as (uid={0})");
+          "FILTER", "\"" + filter + "\" must be a filter with {0} for the name, such as (uid={0})");
     }
     return filter;
   }

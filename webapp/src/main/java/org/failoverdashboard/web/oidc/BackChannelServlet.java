@@ -26,8 +26,8 @@ import org.failoverdashboard.web.security.AccessEvents;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the provider says that sessions are over (OpenID Connect Back-Channel Logout 1.0). What
- * comes counts by the provider's signature alone. One that comes twice ends nothing twice.
+ * Receives logout requests from the identity provider (OpenID Connect Back-Channel Logout 1.0).
+ * Only the provider's signature authenticates them. Repeated requests are harmless.
  */
 @WebServlet("/oidc/back-channel-logout")
 public class BackChannelServlet extends HttpServlet {
@@ -57,8 +57,8 @@ public class BackChannelServlet extends HttpServlet {
       refusals.remember(refused, issuer, request.getRemoteAddr());
       answer(
           HttpServletResponse.SC_BAD_REQUEST,
-          "{\"error\":\"invalid_request\",\"error_description\":\"The logout token does not"
-              + " count.\"}",
+          "{\"error\":\"invalid_request\",\"error_description\":\"The logout token is"
+              + " invalid.\"}",
           response);
     }
   }
@@ -75,7 +75,7 @@ public class BackChannelServlet extends HttpServlet {
           subject == null ? null : subject.getValue(),
           session == null ? null : session.getValue());
     } catch (BadJOSEException | JOSEException | ParseException | IllegalArgumentException forged) {
-      throw new RefusedException(SignInRefusal.INVALID, "A logout token that does not count came");
+      throw new RefusedException(SignInRefusal.INVALID, "Received an invalid logout token");
     }
   }
 

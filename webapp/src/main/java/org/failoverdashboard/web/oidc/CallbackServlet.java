@@ -32,8 +32,8 @@ import org.failoverdashboard.web.security.Turnstile;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the provider sends browsers back to. Each waits here for the provider and the control
- * database, so only few may at once.
+ * Completes an OIDC sign-in when the identity provider redirects the browser back. Each request
+ * waits for the provider and the control database, so concurrency is limited.
  */
 @WebServlet(CallbackServlet.PATH)
 public class CallbackServlet extends HttpServlet {
@@ -64,7 +64,7 @@ public class CallbackServlet extends HttpServlet {
     try {
       String next = arrive(ready.get(), request, response);
       String to = next.isEmpty() ? request.getContextPath() + "/" : next;
-      PlainPage.goOn(to, "You are signed in. Go on", request, response);
+      PlainPage.goOn(to, "You are signed in. Continue", request, response);
     } catch (RefusedException refused) {
       refusals.tell(refused, ready.get().settings().issuer(), request, response);
     }
@@ -74,7 +74,7 @@ public class CallbackServlet extends HttpServlet {
       throws RefusedException {
     String address = request.getRemoteAddr();
     if (!turnstile.enter(address)) {
-      throw new RefusedException(SignInRefusal.BUSY, "too many come back at once");
+      throw new RefusedException(SignInRefusal.BUSY, "too many concurrent sign-ins");
     }
     try {
       return signIn(ready, request, response);
@@ -82,7 +82,8 @@ public class CallbackServlet extends HttpServlet {
       throw new RefusedException(SignInRefusal.DATABASE_AWAY, String.valueOf(away.getMessage()));
     } catch (RuntimeException failed) {
       if (Problems.isDatabaseAway(failed)) {
-        throw new RefusedException(SignInRefusal.DATABASE_AWAY, "The control database went away");
+        throw new RefusedException(
+            SignInRefusal.DATABASE_AWAY, "The control database is unavailable");
       }
       throw failed;
     } finally {
@@ -90,13 +91,14 @@ public class CallbackServlet extends HttpServlet {
     }
   }
 
-  /** Begins a session; gives where to go on to, empty for the overview. */
+  /** Starts a session and returns the redirect path; empty for the overview. */
   private String signIn(Ready ready, HttpServletRequest request, HttpServletResponse response)
       throws RefusedException {
     Journey journey =
         Journey.take(sealer, request, response)
             .orElseThrow(() ->
-                new RefusedException(SignInRefusal.STALE, "No sign-in was begun in this browser"));
+                new RefusedException(
+                    SignInRefusal.STALE, "No sign-in was started in this browser"));
     URI back = ready.address(PATH, request);
     var answer = journey.answer(ready, back, brought(request), time.now());
     var proved =
@@ -107,7 +109,7 @@ public class CallbackServlet extends HttpServlet {
     return journey.next();
   }
 
-  /** Whoever has no right any more loses what sessions there are. */
+  /** Maps the claims to a user. If the user no longer has a role, their sessions are ended. */
   static ExternalPerson vouched(Ready ready, CodeExchange.Proved proved, ExternalPeople known)
       throws RefusedException {
     try {

@@ -12,7 +12,7 @@ import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a token whose signature was checked who somebody is and what they may do. Pure. */
+/** Maps the claims of a verified ID token to a username and roles. */
 final class Claims {
   private final OidcSettings settings;
 
@@ -39,7 +39,7 @@ final class Claims {
     if (groups.isEmpty() && leavesOutGroups(all)) {
       throw new RefusedException(
           SignInRefusal.TOO_MANY_GROUPS,
-          "The provider says there are more groups than it tells",
+          "The identity provider omitted the groups because there are too many",
           name);
     }
     if (grants.isEmpty()) {
@@ -47,13 +47,13 @@ final class Claims {
           SignInRefusal.NO_ROLE,
           groups.isEmpty()
               ? "The claim " + settings.groups() + " names no group"
-              : "None of the " + groups.size() + " groups has a right here",
+              : "None of the " + groups.size() + " groups is mapped to a role",
           name);
     }
     return new ExternalPerson(issuer, subject, name, grants);
   }
 
-  /** Whether the provider says there what people are called, and which groups they are in. */
+  /** Returns whether the claims include the name and the groups. */
   boolean areIn(IDTokenClaimsSet claims) {
     Map<String, Object> all = claims.toJSONObject();
     return found(all, settings.name()).isPresent()
@@ -61,7 +61,7 @@ final class Claims {
   }
 
   /**
-   * Of somebody in more than 200 groups Entra ID tells none, and marks it (Microsoft identity
+   * Entra ID omits the groups of a user with more than 200 and sets a marker (Microsoft identity
    * platform, "Groups overage claim").
    */
   private boolean leavesOutGroups(Map<String, Object> all) {
@@ -70,13 +70,16 @@ final class Claims {
             && elsewhere.containsKey(settings.groups()));
   }
 
-  /** {@code jane~sso.example.com}: with a sign that no name of somebody with a password has. */
+  /**
+   * Returns a name such as {@code jane~sso.example.com}. Local usernames cannot contain the tilde.
+   */
   private String name(Map<String, Object> all) throws RefusedException {
     Object said = found(all, settings.name()).orElse(null);
     String name = said instanceof String text ? CompanyPeople.name(text) : "";
     if (name.isEmpty()) {
       throw new RefusedException(
-          SignInRefusal.NO_NAME, "The claim " + settings.name() + " holds no name: " + kind(said));
+          SignInRefusal.NO_NAME,
+          "The claim " + settings.name() + " contains no valid username: " + kind(said));
     }
     return name + "~" + settings.label();
   }
@@ -87,7 +90,7 @@ final class Claims {
         : "letters, digits, " + CompanyPeople.NAME_SIGNS + " are expected";
   }
 
-  /** By its whole name, or step by step: {@code realm_access.roles}. */
+  /** Finds a claim by its full name or as a nested path: {@code realm_access.roles}. */
   private static Optional<Object> found(Map<?, ?> all, String claim) {
     Object whole = all.get(claim);
     int dot = claim.indexOf('.');
@@ -99,7 +102,7 @@ final class Claims {
         : Optional.empty();
   }
 
-  /** One, several, or the names of an object's fields, as Zitadel tells roles. */
+  /** Reads a string, a list, or the field names of an object (Zitadel's format for roles). */
   private static List<String> texts(@Nullable Object value) {
     return switch (value) {
       case null -> List.of();

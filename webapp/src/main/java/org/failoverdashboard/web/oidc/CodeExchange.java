@@ -34,19 +34,17 @@ import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.company.SignInRefusal;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives the provider the code that a browser brought back, and gets a token that says who it is.
- */
+/** Exchanges an OIDC authorization code for an ID token and validates the token. */
 final class CodeExchange {
   private final OidcSettings settings;
   private final ProviderHttp http;
 
   /**
-   * What the provider vouches for.
+   * A validated ID token with its claims.
    *
-   * @param token as it came, to be shown to the provider when the person signs out
-   * @param missing why the claims are no more than the token's, for administrators; empty where
-   *     nothing more was needed
+   * @param token the original token, sent to the provider at sign-out
+   * @param missing why UserInfo added no claims, for administrators; empty if it succeeded or was
+   *     not needed
    */
   record Proved(IDTokenClaimsSet claims, String token, String missing) {
     /** Without the token. */
@@ -62,7 +60,7 @@ final class CodeExchange {
   }
 
   /**
-   * @param back the address that the code came to
+   * @param back the redirect URI that received the code
    */
   Proved exchange(Provider provider, AuthorizationCode code, Journey journey, URI back)
       throws RefusedException {
@@ -75,13 +73,14 @@ final class CodeExchange {
       return new Proved(claims, token.getParsedString(), missing);
     } catch (BadJOSEException | JOSEException forged) {
       throw new RefusedException(
-          SignInRefusal.INVALID, "The provider's token is not good: " + forged.getMessage());
+          SignInRefusal.INVALID,
+          "The identity provider's ID token is invalid: " + forged.getMessage());
     }
   }
 
   /**
-   * Name and groups may be told there alone (OpenID Connect Core 1.0, 5.4), by Authelia and GitLab
-   * for example. What the token says counts first: others leave out there what it has.
+   * Adds claims from UserInfo (OpenID Connect Core 1.0, 5.4). Some providers, such as Authelia and
+   * GitLab, send the name and groups only there. Claims in the token take precedence.
    */
   private String complete(IDTokenClaimsSet claims, @Nullable URI place, AccessToken access)
       throws RefusedException {
@@ -96,9 +95,9 @@ final class CodeExchange {
       if (told == null || !told.getSubject().equals(claims.getSubject())) {
         String why =
             answer.indicatesSuccess()
-                ? "its answer is signed, or of somebody else"
+                ? "the response is signed or describes another user"
                 : "status " + said.getStatusCode();
-        return "; " + place + " tells nothing of this person: " + why;
+        return "; " + place + " returned no claims for this user: " + why;
       }
       Map<String, Object> known = claims.toJSONObject();
       told.toJSONObject().entrySet().stream()
@@ -107,10 +106,11 @@ final class CodeExchange {
       return "";
     } catch (IOException away) {
       throw new RefusedException(
-          SignInRefusal.AWAY, place + " does not answer as it should: " + away.getMessage());
+          SignInRefusal.AWAY, place + " is unavailable: " + away.getMessage());
     } catch (ParseException nonsense) {
       throw new RefusedException(
-          SignInRefusal.INVALID, place + " does not say who it is: " + nonsense.getMessage());
+          SignInRefusal.INVALID,
+          place + " returned an invalid UserInfo response: " + nonsense.getMessage());
     }
   }
 
@@ -124,7 +124,8 @@ final class CodeExchange {
     }
     throw new RefusedException(
         SignInRefusal.DENIED,
-        "The provider does not take the code: " + code(answer.toErrorResponse().getErrorObject()));
+        "The identity provider rejected the authorization code: "
+            + code(answer.toErrorResponse().getErrorObject()));
   }
 
   private TokenResponse sent(TokenRequest request) throws RefusedException {
@@ -132,11 +133,11 @@ final class CodeExchange {
       return OIDCTokenResponseParser.parse(http.send(request.toHTTPRequest()));
     } catch (IOException away) {
       throw new RefusedException(
-          SignInRefusal.AWAY,
-          request.getEndpointURI() + " does not answer as it should: " + away.getMessage());
+          SignInRefusal.AWAY, request.getEndpointURI() + " is unavailable: " + away.getMessage());
     } catch (ParseException nonsense) {
       throw new RefusedException(
-          SignInRefusal.INVALID, "The provider gives no ID token; scopes must have openid");
+          SignInRefusal.INVALID,
+          "The identity provider returned no ID token; the scopes must include openid");
     }
   }
 
@@ -149,7 +150,9 @@ final class CodeExchange {
         .orElseGet(() -> new TokenRequest(endpoint, client, grant));
   }
 
-  /** The usual way, unless the provider knows the other one only. */
+  /**
+   * Uses {@code client_secret_basic} unless the provider supports only {@code client_secret_post}.
+   */
   private static ClientAuthentication shown(Provider provider, ClientID client, String secret) {
     List<ClientAuthenticationMethod> known = provider.metadata().getTokenEndpointAuthMethods();
     boolean post =
@@ -160,9 +163,7 @@ final class CodeExchange {
     return post ? new ClientSecretPost(client, shown) : new ClientSecretBasic(client, shown);
   }
 
-  /**
-   * What a provider or a stranger wrote is kept only where it looks like a code of the standard.
-   */
+  /** The error code is untrusted, so it is kept only if it has the standard format. */
   static String code(ErrorObject error) {
     String code = String.valueOf(error.getCode());
     return code.matches("[a-z_]{1,40}") ? code : "an unknown error";

@@ -13,7 +13,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.company.RefusedException;
 import org.failoverdashboard.web.security.Pages;
 
-/** Where the sign-in page's button leads: from here to the provider. */
+/** Starts an OIDC sign-in by redirecting the browser to the identity provider. */
 @WebServlet("/oidc/sign-in")
 public class DepartureServlet extends HttpServlet {
   private static final long serialVersionUID = 1;

@@ -36,21 +36,21 @@ import org.failoverdashboard.web.oidc.Oidc.Ready;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A browser's way to the provider and back (OpenID Connect Core 1.0, 3.1, with PKCE, RFC 7636),
- * from {@link DepartureServlet} to {@link CallbackServlet}. The browser takes it along in a sealed
- * cookie: so any instance can go on from there, and nothing is kept for those who never come back.
+ * The state of one OIDC sign-in (OpenID Connect Core 1.0, 3.1, with PKCE, RFC 7636), from {@link
+ * DepartureServlet} to {@link CallbackServlet}. It is kept in an encrypted cookie, so any instance
+ * can complete it and abandoned sign-ins need no storage.
  *
- * @param state comes back by the address: whoever has not begun this journey does not know it
- * @param nonce comes back in the token: it was made for this journey
- * @param verifier shows the provider that who asks for the token began the journey (PKCE)
- * @param next where to go afterwards; empty for the overview
- * @param begunMs when, in milliseconds since 1970
+ * @param state binds the callback URL to this browser
+ * @param nonce binds the ID token to this sign-in
+ * @param verifier the PKCE code verifier
+ * @param next the redirect path after sign-in; empty for the overview
+ * @param begunMs the start time in epoch milliseconds
  */
 record Journey(String state, String nonce, String verifier, String next, long begunMs) {
   private static final Duration LASTS = Duration.ofMinutes(10);
   private static final String COOKIE = "failover_journey";
 
-  /** What is sealed for this opens as nothing else. */
+  /** Binds the ciphertext to this purpose. */
   private static final UUID PURPOSE = UUID.fromString("6f696463-6a6f-8572-8e65-790000000001");
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -65,10 +65,10 @@ record Journey(String state, String nonce, String verifier, String next, long be
   }
 
   /**
-   * Where the browser is sent.
+   * Returns the provider's authorization URL.
    *
-   * @param back where it has to come back to
-   * @param another true to be asked for name and password by the provider, signed in there or not
+   * @param back the redirect URI
+   * @param another true to make the provider prompt for credentials even if the user is signed in
    */
   URI departure(Ready ready, URI back, boolean another) throws RefusedException {
     OidcSettings settings = ready.settings();
@@ -85,7 +85,7 @@ record Journey(String state, String nonce, String verifier, String next, long be
     return (another ? request.prompt(Prompt.Type.LOGIN) : request).build().toURI();
   }
 
-  /** What the browser brought back, once it is known to belong to this journey. */
+  /** Parses the callback and verifies that it belongs to this sign-in. */
   AuthenticationSuccessResponse answer(
       Ready ready, URI back, Map<String, List<String>> brought, Instant now)
       throws RefusedException {
@@ -94,13 +94,14 @@ record Journey(String state, String nonce, String verifier, String next, long be
       throw new RefusedException(SignInRefusal.STALE, "The sign-in took more than ten minutes");
     }
     if (!new State(state).equals(answer.getState())) {
-      throw new RefusedException(SignInRefusal.STALE, "The state is not that of this browser");
+      throw new RefusedException(
+          SignInRefusal.STALE, "The state parameter does not match this browser's sign-in");
     }
     check(ready.provider(), answer.getIssuer());
     if (!answer.indicatesSuccess()) {
       String code = CodeExchange.code(answer.toErrorResponse().getErrorObject());
       throw new RefusedException(
-          SignInRefusal.DENIED, "The provider does not let them in: " + code);
+          SignInRefusal.DENIED, "The identity provider denied the sign-in: " + code);
     }
     return answer.toSuccessResponse();
   }
@@ -110,29 +111,31 @@ record Journey(String state, String nonce, String verifier, String next, long be
     try {
       return AuthenticationResponseParser.parse(back, brought);
     } catch (ParseException nonsense) {
-      throw new RefusedException(SignInRefusal.STALE, "What came back is no answer of a provider");
+      throw new RefusedException(
+          SignInRefusal.STALE, "The callback is not a valid authorization response");
     }
   }
 
-  /** Whether another provider answered (RFC 9207). */
+  /** Rejects a response from another provider (RFC 9207). */
   private static void check(Provider provider, @Nullable Issuer said) throws RefusedException {
     boolean right =
         said == null
             ? !provider.metadata().supportsAuthorizationResponseIssuerParam()
             : said.equals(provider.metadata().getIssuer());
     if (!right) {
-      throw new RefusedException(SignInRefusal.INVALID, "The answer names another issuer");
+      throw new RefusedException(
+          SignInRefusal.INVALID, "The response has a missing or unexpected issuer");
     }
   }
 
-  /** Keeps it in the browser, encrypted and signed. */
+  /** Stores this state in an encrypted and authenticated cookie. */
   void keep(Sealer sealer, HttpServletRequest request, HttpServletResponse response) {
     byte[] sealed = sealer.seal(PURPOSE, JSON.valueToTree(this).toString());
     String text = Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
     response.addCookie(cookie(text, (int) LASTS.toSeconds(), request));
   }
 
-  /** The one that was begun in this browser, which then has it no more. */
+  /** Reads the state from the cookie and removes the cookie. */
   static Optional<Journey> take(
       Sealer sealer, HttpServletRequest request, HttpServletResponse response) {
     Cookie[] cookies = request.getCookies();
@@ -156,8 +159,8 @@ record Journey(String state, String nonce, String verifier, String next, long be
   }
 
   /**
-   * The provider sends the browser back from another site, so this cookie is {@code Lax}, unlike
-   * those of sessions; it goes with {@code /oidc} alone, and no longer than the journey.
+   * The cookie is {@code Lax}, unlike session cookies, because the callback comes from another
+   * site. It is limited to {@code /oidc} and to the sign-in's lifetime.
    */
   private static Cookie cookie(String value, int seconds, HttpServletRequest request) {
     Cookie cookie = new Cookie(COOKIE, value);
@@ -169,7 +172,7 @@ record Journey(String state, String nonce, String verifier, String next, long be
     return cookie;
   }
 
-  /** Without what it has to prove. */
+  /** Omits the secrets. */
   @Override
   public String toString() {
     return "Journey[" + begunMs + "]";

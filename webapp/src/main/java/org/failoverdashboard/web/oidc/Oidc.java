@@ -20,15 +20,14 @@ import org.failoverdashboard.web.security.SignIn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The OpenID provider of the configuration, where it names one. What is wrong with it is told in
- * the log when the program starts; the program goes on without, since it has more to do than to let
- * people in.
+ * Sets up the client for the configured OpenID provider, if any. Configuration errors are logged at
+ * startup and disable only OIDC sign-in, so monitoring and failover continue.
  */
 @ApplicationScoped
 public class Oidc {
   private static final System.Logger LOG = System.getLogger(Oidc.class.getName());
 
-  /** All that it takes to ask the provider. */
+  /** The components needed to call the provider. */
   record Ready(
       OidcSettings settings, Provider.Source source, CodeExchange exchange, Claims claims) {
     Provider provider() throws RefusedException {
@@ -39,7 +38,7 @@ public class Oidc {
       }
     }
 
-    /** An address of this program as browsers reach it. */
+    /** Returns the public URL of a local path. */
     URI address(String path, HttpServletRequest request) throws RefusedException {
       String sent = request.getRequestURL().toString();
       String base =
@@ -62,7 +61,7 @@ public class Oidc {
   private boolean misconfigured;
 
   void started(@Observes Startup startup) {
-    // Being called makes it, and that tells what is wrong.
+    // Observing startup creates this bean, which logs configuration errors.
   }
 
   @PostConstruct
@@ -72,13 +71,12 @@ public class Oidc {
     List<String> wrong = new ArrayList<>(read.wrong());
     read.settings().ifPresent(settings -> prepare(settings, wrong));
     misconfigured = !wrong.isEmpty();
-    wrong.forEach(
-        each -> LOG.log(System.Logger.Level.ERROR, "Nobody can sign in at a provider: " + each));
+    wrong.forEach(each -> LOG.log(System.Logger.Level.ERROR, "OIDC sign-in is disabled: " + each));
     if (!signIn.takesPasswords() && ready == null) {
       LOG.log(
           System.Logger.Level.ERROR,
-          "Nobody can sign in: FAILOVER_SIGN_IN_PASSWORDS is false, and no provider is configured"
-              + " rightly. Leave it out, or name one by FAILOVER_OIDC_ISSUER.");
+          "No user can sign in: FAILOVER_SIGN_IN_PASSWORDS is false and no valid"
+              + " identity provider is configured. Unset it, or set FAILOVER_OIDC_ISSUER.");
     }
   }
 
@@ -100,17 +98,17 @@ public class Oidc {
     }
   }
 
-  /** Empty where no provider is configured, or not rightly. */
+  /** Returns empty unless a provider is configured correctly. */
   Optional<Ready> ready() {
     return Optional.ofNullable(ready);
   }
 
-  /** What is configured makes no sense. */
+  /** Returns whether the OIDC settings are invalid. */
   public boolean isMisconfigured() {
     return misconfigured;
   }
 
-  /** What the button calls the provider; empty where there is none. */
+  /** Returns the provider's label for the sign-in button, if there is a provider. */
   public Optional<String> label() {
     return ready().map(each -> each.settings().label());
   }

@@ -10,19 +10,17 @@ import org.failoverdashboard.access.api.RoleMap;
 import org.failoverdashboard.web.company.CompanySettings;
 
 /**
- * How people sign in at an OpenID provider; read by {@link SettingsReader}.
+ * The settings for OpenID Connect sign-in, read by {@link SettingsReader}.
  *
- * @param issuer as the provider itself writes it
- * @param secret empty for a client that has none, and proves itself by PKCE alone
- * @param label what the button and the names of people call the provider
- * @param scopes what the provider is asked to tell
- * @param groups the claim that holds the groups; a dot goes into an object
- * @param name the claim that holds what people are called
- * @param own where browsers reach this program; empty for wherever a request was sent to
- * @param life how long a session lasts at most: rights that change at the provider count here no
- *     later
- * @param authorities file with certificates (PEM) of who signs for the provider; empty for those
- *     that Java knows
+ * @param issuer exactly as the provider reports it
+ * @param secret empty for a public client, which uses only PKCE
+ * @param label identifies the provider on the button and in usernames
+ * @param scopes the scopes to request
+ * @param groups the groups claim; a dot selects a nested field
+ * @param name the username claim
+ * @param own the public URL of Failover Dashboard; empty to use the request's URL
+ * @param life the maximum session lifetime, which limits how long outdated permissions apply
+ * @param authorities a PEM file of trusted CAs; empty for Java's defaults
  */
 record OidcSettings(
     String issuer,
@@ -46,10 +44,7 @@ record OidcSettings(
     return "OidcSettings[" + issuer + ", client " + client + "]";
   }
 
-  /**
-   * Reads what the configuration says of an OpenID provider, and everything that is wrong with it
-   * at once, each by the name of its variable. Pure.
-   */
+  /** Parses the OIDC settings and collects all errors, each with the name of its variable. */
   static final class SettingsReader {
     private static final String PREFIX = "FAILOVER_OIDC_";
 
@@ -57,10 +52,10 @@ record OidcSettings(
     private final CompanySettings company;
 
     /**
-     * What was read.
+     * The result of parsing.
      *
-     * @param settings empty where no provider is named, or something is wrong
-     * @param wrong what, where, and what to do; empty where nothing is
+     * @param settings empty if no provider is configured or there are errors
+     * @param wrong the error messages
      */
     record Read(Optional<OidcSettings> settings, List<String> wrong) {
       Read {
@@ -74,7 +69,7 @@ record OidcSettings(
     }
 
     /**
-     * @param given the value of a variable, by its whole name
+     * @param given looks up a variable by its full name
      */
     static Read read(Function<String, Optional<String>> given) {
       SettingsReader reader = new SettingsReader(given);
@@ -93,11 +88,11 @@ record OidcSettings(
         if (company.text(each).isPresent()) {
           company.wrong(
               "ISSUER",
-              "is missing, while "
+              "is missing, but "
                   + PREFIX
                   + each
-                  + " is there: name the provider's issuer,"
-                  + " such as https://sso.example.com/realms/company");
+                  + " is set. Set it to the identity provider's issuer, such as"
+                  + " https://sso.example.com/realms/company");
           return;
         }
       }
@@ -107,12 +102,13 @@ record OidcSettings(
       String issuer = issuer();
       if (given.apply("FAILOVER_SECRET_KEY").isEmpty()) {
         company.wrong(
-            "FAILOVER_SECRET_KEY is missing: signing in at a provider needs it. Make one with"
-                + " `openssl rand -base64 32`, the same for every instance.");
+            "FAILOVER_SECRET_KEY is missing: OIDC sign-in requires it. Generate one"
+                + " with `openssl rand -base64 32` and use it on all instances.");
       }
       return new OidcSettings(
           issuer,
-          company.required("CLIENT_ID", "name the client that the provider knows this program by"),
+          company.required(
+              "CLIENT_ID", "set it to the client ID registered at the identity provider"),
           company.text("CLIENT_SECRET"),
           company.label(address(issuer).map(URI::getHost).orElse("provider")),
           List.of(company.text("SCOPES").orElse("openid profile").split("[ ,]+", -1)),
@@ -128,12 +124,13 @@ record OidcSettings(
       String issuer = company.text("ISSUER").orElse("");
       if (address(issuer).isEmpty()) {
         company.wrong(
-            "ISSUER", "\"" + issuer + "\" is no https:// address; copy the provider's issuer");
+            "ISSUER",
+            "\"" + issuer + "\" is not an https:// URL; use the identity provider's issuer URL");
       }
       return issuer;
     }
 
-    /** Plain HTTP would tell everybody on the way who signs in; on this very machine nobody is. */
+    /** Allows plain HTTP only on loopback, where it cannot be intercepted. */
     private static Optional<URI> address(String text) {
       try {
         URI uri = URI.create(text);
@@ -156,8 +153,8 @@ record OidcSettings(
         company.wrong(
             "FAILOVER_PUBLIC_URL \""
                 + text.get()
-                + "\" is no https:// address: name where browsers reach this program, such as"
-                + " https://failover.example.com");
+                + "\" is not an https:// URL. Set it to the URL that browsers use, such"
+                + " as https://failover.example.com");
       }
       return own;
     }

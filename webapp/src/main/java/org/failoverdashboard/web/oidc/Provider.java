@@ -24,12 +24,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A provider as it describes itself (OpenID Connect Discovery 1.0), with what checks its tokens.
+ * An OpenID provider's discovered metadata (OpenID Connect Discovery 1.0) and token validators.
  *
- * <p>Only signatures that need the provider's private key count: never {@code none}, and never
- * HMAC, for which a public key could do as the secret. Keys are fetched again when a token names
- * one that is not known, but not more often than every half a minute: strangers can name what they
- * like.
+ * <p>Only asymmetric signatures are accepted: never {@code none}, and never HMAC, for which a
+ * public key could serve as the secret. An unknown key id triggers a key fetch at most every 30
+ * seconds, because key ids are untrusted.
  */
 final class Provider {
   private static final String DOCUMENT = "/.well-known/openid-configuration";
@@ -50,7 +49,7 @@ final class Provider {
   }
 
   /**
-   * @throws IOException with a sentence for people: what is wrong, and where
+   * @throws IOException with a readable message that includes the URL
    */
   static Provider discover(OidcSettings settings, ProviderHttp http) throws IOException {
     String place = settings.issuer().replaceFirst("/$", "") + DOCUMENT;
@@ -59,14 +58,14 @@ final class Provider {
       OIDCProviderMetadata metadata = OIDCProviderMetadata.parse(document);
       if (!metadata.getIssuer().getValue().equals(settings.issuer())) {
         throw new IOException(
-            "it says that its issuer is "
+            "the reported issuer is "
                 + metadata.getIssuer()
-                + ", and FAILOVER_OIDC_ISSUER says "
+                + ", but FAILOVER_OIDC_ISSUER is "
                 + settings.issuer());
       }
       return of(metadata, settings, http);
     } catch (ParseException nonsense) {
-      throw new IOException(place + " is no description of a provider", nonsense);
+      throw new IOException(place + " is not a valid OpenID discovery document", nonsense);
     } catch (IOException away) {
       throw new IOException(place + " cannot be read: " + away.getMessage(), away);
     }
@@ -93,7 +92,9 @@ final class Provider {
     Set<JWSAlgorithm> both = new LinkedHashSet<>(named);
     both.retainAll(ALLOWED);
     if (both.isEmpty()) {
-      throw new IOException("it signs with none of RS256, PS256, ES256, EdDSA and the like");
+      throw new IOException(
+          "the provider offers no supported signature algorithm, such as RS256, PS256,"
+              + " ES256 or EdDSA");
     }
     return both;
   }
@@ -110,21 +111,20 @@ final class Provider {
     return logoutTokens;
   }
 
-  /** Where people sign out there; empty where they cannot. */
+  /** Returns the provider's logout endpoint, if it has one. */
   Optional<URI> endSession() {
     return Optional.ofNullable(metadata.getEndSessionEndpointURI());
   }
 
   /**
-   * Asks the provider to describe itself when somebody needs it, and again every hour. While it
-   * does not answer an old description goes on for as long; without one nobody waits for it more
-   * often than every five seconds.
+   * Loads the provider's metadata on demand and caches it for an hour. While the provider is
+   * unavailable, stale metadata stays in use and discovery is retried at most every five seconds.
    */
   static final class Source {
     private static final Duration FRESH = Duration.ofHours(1);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    /** Reads the description. */
+    /** Fetches the provider's metadata. */
     @FunctionalInterface
     interface Discovery {
       Provider discover() throws IOException;
@@ -145,7 +145,7 @@ final class Provider {
     }
 
     /**
-     * @throws IOException with a sentence for people
+     * @throws IOException with a readable message
      */
     Provider get() throws IOException {
       Known found = known;

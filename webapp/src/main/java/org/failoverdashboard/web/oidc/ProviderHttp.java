@@ -11,8 +11,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.failoverdashboard.web.company.TrustedSockets;
 
 /**
- * How the provider is asked: with short limits, since a request waits for it; without following
- * redirects.
+ * The HTTP client for the OpenID provider. It follows no redirects and uses short timeouts, because
+ * a user request is waiting.
  */
 final class ProviderHttp {
   private static final int CONNECT_MS = 3_000;
@@ -30,13 +30,13 @@ final class ProviderHttp {
     return new ProviderHttp(TrustedSockets.of(authorities));
   }
 
-  /** What stands at an address that the provider named, as often as it is needed. */
+  /** Returns a retriever for provider resources such as the key set. */
   ResourceRetriever retriever() {
     return new DefaultResourceRetriever(CONNECT_MS, READ_MS, MOST_BYTES, true, sockets);
   }
 
   /**
-   * @throws IOException also when it is too busy or broken to answer: that says nothing of people
+   * @throws IOException also for status 429 and 5xx, which say nothing about the user
    */
   HTTPResponse send(HTTPRequest request) throws IOException {
     request.setConnectTimeout(CONNECT_MS);
@@ -52,14 +52,14 @@ final class ProviderHttp {
   }
 
   /**
-   * @throws IOException also when the answer is none that makes sense
+   * @throws IOException also if the status is not 200
    */
   String read(HTTPRequest request) throws IOException {
     HTTPResponse answer = send(request);
     try {
       answer.ensureStatusCode(HTTPResponse.SC_OK);
     } catch (ParseException other) {
-      throw new IOException("it answers with status " + answer.getStatusCode(), other);
+      throw new IOException("the server returned status " + answer.getStatusCode(), other);
     }
     return String.valueOf(answer.getBody());
   }

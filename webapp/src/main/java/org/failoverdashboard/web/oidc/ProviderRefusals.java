@@ -22,17 +22,17 @@ import org.failoverdashboard.web.security.AccessEvents;
 import org.failoverdashboard.web.security.RequestRate;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers who was not let in by the provider, and tells them why. */
+/** Records failed identity provider sign-ins and shows the reason to the user. */
 @ApplicationScoped
 public class ProviderRefusals {
   private static final System.Logger LOG = System.getLogger(ProviderRefusals.class.getName());
 
-  /** Of one address; whoever is refused more often fills the history with nothing new. */
+  /** The limit of events per second and address, so that failures cannot flood the audit log. */
   private static final int A_SECOND = 5;
 
   private static final String NOBODY = "unknown";
 
-  /** What is sealed for this opens as nothing else. */
+  /** Binds the ciphertext to this purpose. */
   private static final UUID KNOWN = UUID.fromString("6f696463-6b6e-8f77-8e00-000000000001");
 
   private static final Duration TOLD_FOR = Duration.ofMinutes(10);
@@ -42,7 +42,7 @@ public class ProviderRefusals {
   @Inject private Time time;
   private Optional<RequestRate> rate = Optional.empty();
 
-  /** Ends the response: with the sign-in page, which says what happened. */
+  /** Records the failure and redirects to the sign-in page, which shows the reason. */
   void tell(
       RefusedException refused,
       String issuer,
@@ -56,8 +56,8 @@ public class ProviderRefusals {
   }
 
   /**
-   * Shows the page that the provider vouched for whom it speaks to. It tells them whom to ask,
-   * which is nothing for strangers, who could write the rest of the address by hand.
+   * Returns proof that the provider authenticated the user. The sign-in page names administrators
+   * only with this proof, because the rest of its URL can be forged.
    */
   private String mark() {
     return Base64.getUrlEncoder()
@@ -65,7 +65,7 @@ public class ProviderRefusals {
         .encodeToString(sealer.seal(KNOWN, time.now().toString()));
   }
 
-  /** Whether that mark was given lately. */
+  /** Returns whether the proof is genuine and recent. */
   public boolean isKnown(@Nullable String mark) {
     if (mark == null) {
       return false;
@@ -78,13 +78,13 @@ public class ProviderRefusals {
     }
   }
 
-  /** That something does not work is for the log; that somebody was refused, for the history. */
+  /** Logs technical failures, and records rejected users as audit events. */
   public void remember(RefusedException refused, String issuer, String address) {
     switch (refused.refusal()) {
       case AWAY, DATABASE_AWAY, BUSY, MISCONFIGURED ->
           LOG.log(
               System.Logger.Level.WARNING,
-              "Signing in at the provider does not work: " + refused.detail());
+              "Sign-in with the identity provider failed: " + refused.detail());
       case INVALID -> {
         LOG.log(System.Logger.Level.WARNING, refused.detail());
         record(refused, issuer, address);
@@ -101,7 +101,7 @@ public class ProviderRefusals {
     events.tell(
         "access.provider.refused",
         Actor.person(Objects.requireNonNullElse(refused.name(), NOBODY)),
-        "Not let in from " + address + " by " + issuer + ": " + refused.detail(),
+        "Rejected a sign-in from " + address + " via " + issuer + ": " + refused.detail(),
         Map.of("address", address, "issuer", issuer, "refusal", refused.refusal().word()));
   }
 

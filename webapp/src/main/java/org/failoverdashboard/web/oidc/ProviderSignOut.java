@@ -20,15 +20,15 @@ import org.failoverdashboard.web.problem.PlainPage;
 import org.failoverdashboard.web.security.RequestIdentity;
 import org.jspecify.annotations.Nullable;
 
-/** Who signs out here signs out at the provider, too (OpenID Connect RP-Initiated Logout 1.0). */
+/** Signs a user out at the identity provider (OpenID Connect RP-Initiated Logout 1.0). */
 @ApplicationScoped
 public class ProviderSignOut {
   private static final System.Logger LOG = System.getLogger(ProviderSignOut.class.getName());
 
   /**
-   * The token is one way of saying who signs out, and grows with the person's groups. Keycloak
-   * reads addresses of up to 4,096 characters. Without it a provider asks whoever signs out whether
-   * they want to (RP-Initiated Logout 1.0, 2).
+   * The longest ID token sent as a hint. Tokens grow with the user's groups, and Keycloak accepts
+   * URLs of up to 4,096 characters. Without a hint the provider asks the user to confirm
+   * (RP-Initiated Logout 1.0, 2).
    */
   private static final int LONGEST_HINT = 3_000;
 
@@ -36,8 +36,8 @@ public class ProviderSignOut {
   @Inject private Sessions sessions;
 
   /**
-   * Where to sign out there, before the session ends here. Empty for a session that did not begin
-   * at the provider, and while the provider cannot be asked: then only the one here ends.
+   * Returns the provider's logout URL; call it before ending the local session. Returns empty for a
+   * non-OIDC session or while the provider is unavailable.
    */
   public Optional<URI> there(HttpServletRequest request) {
     Optional<String> token =
@@ -51,14 +51,15 @@ public class ProviderSignOut {
     try {
       return there(ready, token, ready.address("/login.xhtml", request));
     } catch (RefusedException | ParseException away) {
-      LOG.log(System.Logger.Level.WARNING, "Nobody is signed out at the provider now", away);
+      LOG.log(
+          System.Logger.Level.WARNING, "Cannot sign the user out at the identity provider", away);
       return Optional.empty();
     }
   }
 
   /**
-   * @param token by which the provider vouched for them
-   * @param back where the browser goes afterwards
+   * @param token the session's ID token
+   * @param back the redirect URL after logout
    */
   static Optional<URI> there(Ready ready, String token, URI back)
       throws RefusedException, ParseException {
@@ -70,9 +71,9 @@ public class ProviderSignOut {
         .map(end -> new LogoutRequest(end, shown, null, client, back, null, null).toURI());
   }
 
-  /** Ends the response with a page that goes there. */
+  /** Responds with a page that forwards the browser to the logout URL. */
   public void goThere(URI there, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    PlainPage.goOn(there.toString(), "Sign out at the provider, too", request, response);
+    PlainPage.goOn(there.toString(), "Sign out at the identity provider", request, response);
   }
 }

@@ -21,12 +21,12 @@ import org.failoverdashboard.web.security.AccessEvents.Rejection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out for every request who sent it. What is open to everybody stands in {@code web.xml};
- * everything else needs an identity. What that one may do is asked of {@code web.access.Gate}.
+ * The Jakarta Security mechanism that authenticates every request. {@code web.xml} lists the public
+ * paths; all others need an identity. Authorization is in the {@code web.access} package.
  */
 @ApplicationScoped
 public class Access implements HttpAuthenticationMechanism {
-  /** The container's one role: what somebody may do is not the container's affair. */
+  /** The only container role. The application checks permissions itself. */
   private static final String SIGNED_IN = "signed-in";
 
   private static final Problem UNAUTHENTICATED =
@@ -40,7 +40,7 @@ public class Access implements HttpAuthenticationMechanism {
           "unauthenticated",
           HttpServletResponse.SC_UNAUTHORIZED,
           "Wrong name or password",
-          "Nobody is known by the credentials of the header Authorization, or they have expired.");
+          "The credentials in the Authorization header are invalid or have expired.");
   private static final Problem EXPIRED =
       Problem.of(
           "password-expired",
@@ -51,9 +51,9 @@ public class Access implements HttpAuthenticationMechanism {
       Problem.of(
           "foreign-origin",
           HttpServletResponse.SC_FORBIDDEN,
-          "Refused: sent by another site",
-          "A page of another site caused this request. Scripts that use the cookie send the header"
-              + " X-Requested-With.");
+          "Cross-site request rejected",
+          "The request came from another site. Scripts that use the session cookie must"
+              + " send the X-Requested-With header.");
 
   @Inject private ProblemWriter problems;
   @Inject private SignIn signIn;
@@ -76,8 +76,7 @@ public class Access implements HttpAuthenticationMechanism {
         response.setHeader("Retry-After", Long.toString(wait.seconds()));
         yield refuse(
             Problems.tooMany(
-                "Retry-After says how many seconds to wait before the next one; then it is looked"
-                    + " at."),
+                "Wait for the number of seconds in the Retry-After header, then try again."),
             request,
             response);
       }
@@ -92,7 +91,7 @@ public class Access implements HttpAuthenticationMechanism {
         Rejection.Kind.CROSS_ORIGIN,
         Rejection.NOBODY,
         address,
-        "A page of another site sent a request from " + address);
+        "Rejected a cross-site request from " + address);
   }
 
   private AuthenticationStatus askWho(HttpServletRequest request, HttpServletResponse response) {
@@ -100,11 +99,13 @@ public class Access implements HttpAuthenticationMechanism {
       return redirect(request, response);
     }
     challenge(request, response);
-    boolean nobody = request.getHeader("Authorization") == null;
-    return refuse(nobody ? UNAUTHENTICATED : WRONG, request, response);
+    boolean anonymous = request.getHeader("Authorization") == null;
+    return refuse(anonymous ? UNAUTHENTICATED : WRONG, request, response);
   }
 
-  /** Also a form that was sent after its sender's token had ended: the page can be read again. */
+  /**
+   * Includes a form submitted after its session expired: the page can be reloaded after sign-in.
+   */
   private static boolean isPage(HttpServletRequest request) {
     boolean read = request.getMethod().equals("GET") && Pages.asked(request) != Pages.NONE;
     boolean sent = request.getMethod().equals("POST") && Pages.asked(request) == Pages.FACES;
@@ -124,7 +125,7 @@ public class Access implements HttpAuthenticationMechanism {
     }
   }
 
-  /** A browser's script is not told of Basic: the browser would open its own password window. */
+  /** Omits the Basic challenge for browser scripts, because it would open a password dialog. */
   private static void challenge(HttpServletRequest request, HttpServletResponse response) {
     response.addHeader("WWW-Authenticate", "Bearer realm=\"failover-dashboard\"");
     if (request.getHeader("Sec-Fetch-Mode") == null) {
@@ -144,9 +145,9 @@ public class Access implements HttpAuthenticationMechanism {
   }
 
   /**
-   * Tells whether a page of another site made the browser send a request that changes something or
-   * opens a WebSocket. Browsers say so themselves: {@code Sec-Fetch-Site} (W3C Fetch Metadata), or
-   * {@code Origin} against {@code Host} where that is missing.
+   * Detects cross-site requests that change state or open a WebSocket. It uses {@code
+   * Sec-Fetch-Site} (W3C Fetch Metadata), or compares {@code Origin} with {@code Host} if that
+   * header is missing.
    */
   static final class SameOrigin {
     private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
@@ -155,7 +156,7 @@ public class Access implements HttpAuthenticationMechanism {
     private SameOrigin() {}
 
     /**
-     * @param tokenFromCookie the browser added the identity by itself
+     * @param tokenFromCookie whether the request carries an authentication cookie
      */
     static boolean foreign(HttpServletRequest request, boolean tokenFromCookie) {
       boolean webSocket = "websocket".equalsIgnoreCase(request.getHeader("Upgrade"));
@@ -170,7 +171,7 @@ public class Access implements HttpAuthenticationMechanism {
       if (origin != null) {
         return !matches(origin, request.getHeader("Host"));
       }
-      // No browser of today ends here; a script with a cookie says with this header that it is one.
+      // Current browsers never get here. A script that uses cookies must send this header.
       return tokenFromCookie && request.getHeader("X-Requested-With") == null;
     }
 

@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Remembers as events who began a session, and who was not let in. */
+/** Records sign-ins and authentication failures as audit events. */
 @ApplicationScoped
 public class AccessEvents {
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -66,15 +66,15 @@ public class AccessEvents {
         Map.of("address", address));
   }
 
-  /** One more password after too many wrong ones, which was not even looked at. */
+  /** Records an attempt that was blocked without checking the password. */
   void lockedOut(String user, String address) {
-    String reason = "Another password from " + address + " after too many wrong ones";
+    String reason = "Blocked a sign-in from " + address + " after too many failed attempts";
     rejected(new Rejection(Rejection.Kind.LOCKED_OUT, known(user), address, reason));
   }
 
   /**
-   * Metrics count each; history is told once a minute of each kind, name and address, since anybody
-   * can be refused as often as they like.
+   * Counts a rejection in the metrics. To prevent flooding, at most one event per minute is
+   * recorded for each kind, name and address.
    */
   void rejected(Rejection rejection) {
     counted.fire(rejection);
@@ -88,33 +88,35 @@ public class AccessEvents {
     }
   }
 
-  /** Any event of the subject {@code access}. */
+  /** Records an event in the {@code access} stream. */
   public void tell(String type, Actor who, String summary, Map<String, Object> payload) {
     happened.fire(
         new DomainEvent(ids.next(), "access", type, time.now(), who, null, summary, payload));
   }
 
-  /** A name that nobody has is not kept: people type passwords into the wrong field. */
+  /**
+   * Unknown names are not recorded, because users sometimes type a password into the name field.
+   */
   private String known(String user) {
     return people.find(user).map(Person::name).orElse(Rejection.NOBODY);
   }
 
   /**
-   * Somebody was refused of whom it is not known who they are.
+   * A rejected unauthenticated request.
    *
-   * @param name of the person whom they said to be; {@value #NOBODY} where that is nobody
-   * @param reason a sentence for people
+   * @param name the claimed username, or {@value #NOBODY} if there is no such user
+   * @param reason a readable description
    */
   public record Rejection(Kind kind, String name, String address, String reason) {
     static final String NOBODY = "unknown";
 
-    /** What was wrong. */
+    /** The cause of a rejection. */
     public enum Kind {
-      /** A password that was not looked at: too many before were wrong. */
+      /** Too many failed attempts; the password was not checked. */
       LOCKED_OUT("access.password.locked-out"),
-      /** A token or key that is forged, over or revoked. */
+      /** An invalid, expired or revoked token or API key. */
       INVALID_TOKEN("access.token.refused"),
-      /** A page of another site caused the request. */
+      /** A cross-site request. */
       CROSS_ORIGIN("access.origin.foreign");
 
       private final String event;
@@ -123,7 +125,7 @@ public class AccessEvents {
         this.event = event;
       }
 
-      /** The type of the event that tells of it. */
+      /** Returns the audit event type. */
       String event() {
         return event;
       }

@@ -4,33 +4,32 @@ import java.time.Duration;
 import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 
-/** What became of an attempt to say who one is. */
+/** The result of an authentication attempt. */
 public sealed interface Answer {
   static Answer of(Optional<Identity> proved) {
     return proved.<Answer>map(Known::new).orElseGet(Unknown::new);
   }
 
-  /** Proved. */
+  /** The credentials are valid. */
   record Known(Identity who) implements Answer {}
 
-  /** The password is right, but was given by somebody else and has expired. */
+  /** The password is correct, but it was temporary and has expired. */
   record Expired() implements Answer {
-    /** For whoever showed it. */
+    /** The message shown to the user. */
     public static final String ADVICE =
-        "That password was given to you by somebody else, and has expired. Ask an administrator for"
-            + " another one.";
+        "Your temporary password has expired. Ask an administrator for a new one.";
   }
 
-  /** Nothing was said, or it proves nothing. */
+  /** The credentials are missing or invalid. */
   record Unknown() implements Answer {}
 
   /**
-   * Too many wrong passwords, or too many requests: this one is not looked at.
+   * The request was throttled after too many failed attempts or requests.
    *
-   * @param left until the next may come
+   * @param left the time until the next attempt is allowed
    */
   record Wait(Duration left) implements Answer {
-    /** At least one. */
+    /** Returns the wait in seconds, rounded up and at least one. */
     public long seconds() {
       return Math.max(1, left.plusMillis(999).toSeconds());
     }

@@ -20,48 +20,46 @@ import org.failoverdashboard.web.ldap.DirectoryAwayException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers wrong passwords and makes whoever sends them wait, the longer the more there were.
+ * Throttles password attempts with exponential backoff.
  *
- * <p>Counted in Redis, for all instances together, and in memory as well: the higher of the two
- * counts, so that guessing goes on no faster while Redis is away. A name that nobody has is counted
- * like any other; names are kept as hashes, since people type passwords into the wrong field.
+ * <p>Failures are counted in Redis for all instances, and also in memory. The higher count applies,
+ * so throttling continues while Redis is unavailable. Unknown names are counted too. Names are
+ * hashed, because users sometimes type a password into the name field.
  *
- * <p>While nobody can say whether a guess is right, it is counted apart by the same rules: so
- * nobody guesses faster meanwhile, and nothing of it counts once somebody can say again.
+ * <p>Attempts during an LDAP outage are throttled by separate counters, which are cleared once
+ * passwords can be checked again.
  *
- * <p>Guesses at the same time are no way around it: with one name from one address they are looked
- * at one after the other; with one name, or from one address, no more at once than are still free.
+ * <p>Concurrency does not bypass the limits. Attempts for one name from one address are serialized.
+ * For one name or one address, no more run at once than there are free attempts left.
  */
 final class Attempts {
   private static final int MOST_REMEMBERED = 100_000;
 
   /**
-   * After how many wrong passwords somebody waits, and how long: twice as long after each further
-   * one.
+   * A lockout rule. The wait doubles with each further failure.
    *
-   * @param free so many cost nothing
-   * @param first the wait after the next one
-   * @param longest no wait is longer, so that a stranger's guesses cannot keep an owner out for
-   *     good
+   * @param free the number of failures without a wait
+   * @param first the initial wait
+   * @param longest the maximum wait, so that an attacker cannot lock a user out permanently
    */
   private record LockOut(int free, Duration first, Duration longest) {
     /** One name tried from one address. */
     static final LockOut NAME_AND_ADDRESS =
         new LockOut(5, Duration.ofSeconds(1), Duration.ofMinutes(15));
 
-    /** Any names tried from one address: many people may share one. */
+    /** Any names tried from one address, which many users may share. */
     static final LockOut ADDRESS = new LockOut(50, Duration.ofSeconds(1), Duration.ofMinutes(15));
 
     /** One name tried from anywhere. */
     static final LockOut NAME = new LockOut(100, Duration.ofSeconds(1), Duration.ofMinutes(1));
 
-    /** For so long after the last wrong one all are remembered. */
+    /** How long failures are kept after the last one. */
     static final Duration REMEMBERED = Duration.ofHours(1);
 
     private static final int MOST_DOUBLINGS = 20;
 
     /**
-     * @param wrong how many wrong ones there were, the last one among them
+     * @param wrong the number of failures, including the latest
      */
     Duration after(long wrong) {
       if (wrong <= free) {
@@ -80,7 +78,7 @@ final class Attempts {
   }
 
   /**
-   * @param untilNanos by the monotonic clock; nobody waits before
+   * @param untilNanos the end of the lockout on the monotonic clock
    */
   private record State(long wrong, long untilNanos) {}
 
@@ -88,10 +86,10 @@ final class Attempts {
   private final Time time;
   private final Cache<String, State> states;
 
-  /** By name and address; gone as soon as nobody holds or awaits it. */
+  /** Locks by name and address, dropped when no thread uses them. */
   private final Cache<String, Lock> turns = Caffeine.newBuilder().weakValues().build();
 
-  /** How many guesses are being looked at, by the key of the counter. */
+  /** The number of attempts in progress, by counter key. */
   private final Map<String, Integer> looking = new HashMap<>();
 
   Attempts(SharedCounts shared, Time time) {
@@ -106,21 +104,21 @@ final class Attempts {
   }
 
   /**
-   * Finds out whom a password belongs to; empty for nobody.
+   * Checks a password and returns the identity, or empty if it is wrong.
    *
-   * @param <E> says that it is right, and lets nobody in all the same
+   * @param <E> thrown if the password is correct but sign-in is refused
    */
   interface Look<E extends Exception> {
     Optional<Identity> at() throws E;
   }
 
   /**
-   * Looks at a guess unless it comes too soon. A right one forgives what was wrong with that name
-   * from that address.
+   * Checks a password unless the attempt is throttled. Success resets the counter for this name and
+   * address.
    *
-   * @param look compares the password; takes its time
-   * @throws DirectoryAwayException when that does
-   * @throws E when that does; nothing is counted
+   * @param look checks the password; may be slow
+   * @throws DirectoryAwayException if the check throws it
+   * @throws E if the check throws it; the attempt is not counted
    */
   <E extends Exception> Answer guess(String name, String address, Look<E> look) throws E {
     List<Counter> counters = counters(name, address);
@@ -152,7 +150,7 @@ final class Attempts {
     }
   }
 
-  /** How long this one has to wait; zero when it is looked at. */
+  /** Returns the remaining wait, or registers the attempt and returns zero. */
   private synchronized Duration begin(List<Counter> counters) {
     Duration wait =
         counters.stream().map(this::left).max(Duration::compareTo).orElse(Duration.ZERO);
@@ -202,8 +200,8 @@ final class Attempts {
   }
 
   /**
-   * Directories take many spellings for one name: in wide letters, with other accents, and more
-   * spaces (RFC 4518, 2). Each would have guesses of its own.
+   * Normalizes the name. LDAP servers accept many spellings of one name (RFC 4518, 2), and each
+   * would otherwise get its own attempts.
    */
   private static List<Counter> counters(String name, String address) {
     String letters = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);

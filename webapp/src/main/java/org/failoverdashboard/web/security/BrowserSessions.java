@@ -24,9 +24,8 @@ import org.failoverdashboard.web.security.Tokens.Groups;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries sessions between browsers and the program. A request whose access token has ended is
- * answered like any other: its refresh token is used up on the way, and the answer brings the next
- * pair. Pages and scripts know nothing of it.
+ * Manages browser sessions through cookies. If the access token has expired, the refresh token
+ * renews it during the same request, transparently to pages and scripts.
  */
 @ApplicationScoped
 public class BrowserSessions {
@@ -48,17 +47,17 @@ public class BrowserSessions {
     this.time = time;
   }
 
-  /** Whom an access token names now. */
+  /** Returns the user of a valid access token whose session is active. */
   Optional<Identity> byToken(String token) {
     return tokens.verify(token).flatMap(shown -> current(shown.session()));
   }
 
-  /** Whom the cookie with the access token names now. */
+  /** Returns the user of the access token cookie. */
   Optional<Identity> byCookie(HttpServletRequest request) {
     return SessionCookies.ACCESS.read(request).flatMap(this::byToken);
   }
 
-  /** Whether the cookie holds what was never an access token of ours, or one of long ago. */
+  /** Returns whether the cookie holds an invalid or long-expired access token. */
   boolean forged(HttpServletRequest request) {
     return SessionCookies.ACCESS
         .read(request)
@@ -70,7 +69,7 @@ public class BrowserSessions {
     return SessionCookies.REFRESH.read(request).isPresent();
   }
 
-  /** Whose session the cookie with the refresh token renews; asks the control database. */
+  /** Renews the session with the refresh token cookie. Queries the control database. */
   Optional<Identity> renewed(HttpServletRequest request, HttpServletResponse response) {
     return SessionCookies.REFRESH
         .read(request)
@@ -87,8 +86,8 @@ public class BrowserSessions {
   }
 
   /**
-   * While the control database is away the same refresh token goes on, for whoever shows it
-   * together with the access token that it was given with.
+   * While the control database is unavailable, a refresh token stays valid together with the access
+   * token that it was issued with.
    */
   private Optional<Identity> goOnUnasked(
       String refresh, HttpServletRequest request, HttpServletResponse response) {
@@ -118,9 +117,9 @@ public class BrowserSessions {
   }
 
   /**
-   * Begins the session of somebody whom another program vouches for, and sets its cookies.
+   * Starts a session for an external user and sets its cookies.
    *
-   * @param life at most
+   * @param life the maximum session lifetime
    */
   public void beginVouched(
       Identity person,
@@ -143,7 +142,7 @@ public class BrowserSessions {
     SessionCookies.REFRESH.write(request, response, on.refreshToken(), left);
   }
 
-  /** Ends the session of whoever asks, and removes its cookies. */
+  /** Ends the caller's session and removes its cookies. */
   void end(HttpServletRequest request, HttpServletResponse response) {
     RequestIdentity.in(request)
         .flatMap(who -> Optional.ofNullable(who.session()))
@@ -154,18 +153,18 @@ public class BrowserSessions {
   }
 
   /**
-   * By what name people know what they browse with. Anybody may send any {@code User-Agent}: it
-   * tells people their own sessions apart, and decides nothing.
+   * Derives a short browser name from {@code User-Agent}. The header is untrusted, so the name is
+   * used only for display.
    */
   static final class BrowserNames {
     private static final String UNKNOWN = "unknown";
 
-    /** By what they send; most send what others send as well, so the first one found counts. */
+    /** Names by marker. Browsers also send each other's markers, so the first match wins. */
     private static final Map<String, String> BROWSERS = new LinkedHashMap<>();
 
     private static final Map<String, String> SYSTEMS = new LinkedHashMap<>();
 
-    /** What programs begin with: {@code curl/8.5.0}. */
+    /** The product token of other clients: {@code curl/8.5.0}. */
     private static final Pattern PRODUCT =
         Pattern.compile("^([A-Za-z][A-Za-z0-9._-]{0,39})(/| |$)");
 
@@ -191,7 +190,7 @@ public class BrowserSessions {
       return new Client(request.getRemoteAddr(), name(request.getHeader("User-Agent")));
     }
 
-    /** At most some 50 characters, whatever was sent. */
+    /** Returns a name of at most about 50 characters. */
     static String name(@Nullable String userAgent) {
       String sent = userAgent == null ? "" : userAgent;
       Optional<String> browser = first(BROWSERS, sent);

@@ -17,10 +17,9 @@ import org.failoverdashboard.web.problem.ProblemWriter;
 import org.failoverdashboard.web.problem.Problems;
 
 /**
- * Reads every form before anybody else does, wherever it is sent: the container reads one whole as
- * soon as somebody asks for any parameter. The thread that reads waits for the sender: whoever
- * sends a byte now and then holds it, and a hundred of them would hold all. So only few are waited
- * for at once. An honest form is there as soon as its headers are.
+ * Limits the size of form submissions and the number that are read concurrently. The container
+ * reads a whole form on the first parameter access and blocks a thread meanwhile, so slow clients
+ * could occupy all threads. This filter therefore reads each form first.
  */
 public class IncomingForms extends HttpFilter {
   private static final long serialVersionUID = 1;
@@ -32,13 +31,13 @@ public class IncomingForms extends HttpFilter {
       Problem.of(
           "invalid-input",
           HttpServletResponse.SC_BAD_REQUEST,
-          "The input cannot be taken",
-          "The form is not encoded as forms are.");
+          "Invalid input",
+          "The form data is not correctly URL-encoded.");
 
   /** In bytes: a name, a password and what Faces adds. */
   private static final long OF_STRANGERS = 64L << 10;
 
-  /** In bytes: an inventory of 1 MiB, of which each sign may be encoded as three. */
+  /** In bytes: an inventory of 1 MiB, where encoding may triple each character. */
   private static final long OF_PEOPLE = 4L << 20;
 
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -48,13 +47,13 @@ public class IncomingForms extends HttpFilter {
           "length-required",
           HttpServletResponse.SC_LENGTH_REQUIRED,
           "Length Required",
-          "A form says in Content-Length how long it is.");
+          "A form submission requires a Content-Length header.");
   private static final Problem PACKED =
       Problem.of(
           "unsupported-media-type",
           HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE,
           "Unsupported Media Type",
-          "A form is sent as " + FORM + ", not compressed, and without files.");
+          "Send the form as " + FORM + ", uncompressed and without files.");
 
   private final transient Turnstile strangers = new Turnstile(MOST, MOST_OF_ONE);
   private final transient Turnstile people = new Turnstile(MOST, MOST_OF_ONE);
@@ -72,12 +71,12 @@ public class IncomingForms extends HttpFilter {
     if (refusal.get().status() == TOO_MANY) {
       response.setHeader("Retry-After", "1");
     }
-    // Otherwise the rest of the form would be waited for, to find the next request behind it.
+    // Otherwise the server would wait for the rest of the body to reach the next request.
     response.setHeader("Connection", "close");
     problems.tell(refusal.get(), request, response);
   }
 
-  /** Why it was not read; empty when it was. */
+  /** Reads the form; returns the error if it is rejected. */
   private Optional<Problem> read(HttpServletRequest request) throws IOException {
     Optional<Identity> who = RequestIdentity.in(request);
     Optional<Problem> refusal = refusal(request, who.isPresent());
@@ -92,7 +91,7 @@ public class IncomingForms extends HttpFilter {
   private static Optional<Problem> read(
       HttpServletRequest request, Turnstile turnstile, String sender) throws IOException {
     if (!turnstile.enter(sender)) {
-      return Optional.of(Problems.tooMany("Too many forms are being waited for; send it again."));
+      return Optional.of(Problems.tooMany("Too many form submissions are in progress. Try again."));
     }
     try {
       if (request.getCharacterEncoding() == null) {
@@ -107,7 +106,7 @@ public class IncomingForms extends HttpFilter {
     }
   }
 
-  /** The container looks at no method's case, and neither does this. */
+  /** Ignores the case of the method, as the container does. */
   private static boolean isForm(HttpServletRequest request) {
     String type = type(request);
     return request.getMethod().equalsIgnoreCase("POST")
@@ -115,11 +114,11 @@ public class IncomingForms extends HttpFilter {
   }
 
   /**
-   * The container makes room for as much as the sender announces before the first byte is there,
-   * and without an announcement, or where it is packed, for as much as comes.
+   * Checks the headers. The container allocates the declared length up front, and has no limit for
+   * chunked or compressed bodies.
    *
-   * @param known whether it is known who sends it
-   * @return empty when it may be read
+   * @param known whether the sender is authenticated
+   * @return empty if the form may be read
    */
   private static Optional<Problem> refusal(HttpServletRequest form, boolean known) {
     if (type(form).startsWith(PARTS) || form.getHeader("Content-Encoding") != null) {

@@ -15,7 +15,7 @@ import org.jose4j.jwk.JsonWebKey;
 import org.jose4j.jwk.JsonWebKeySet;
 import org.jose4j.jwk.Use;
 
-/** The public keys by which anybody can verify access tokens (JSON Web Key Set, RFC 7517). */
+/** Serves the public keys that verify access tokens, as a JSON Web Key Set (RFC 7517). */
 @WebServlet(KeysDocument.PATH)
 public class KeysDocument extends HttpServlet {
   static final String PATH = "/.well-known/jwks.json";

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Tells what people look at from what programs ask for. */
+/**
+ * Classifies a request as a Faces page, the API documentation or neither, each with its Content
+ * Security Policy.
+ */
 public enum Pages {
   /** Made by Faces, which brings a script policy with a nonce of its own (primefaces.CSP). */
   FACES(
@@ -19,7 +22,7 @@ public enum Pages {
   /** No page at all. */
   NONE("default-src 'none'; frame-ancestors 'none'");
 
-  /** What only programs ask for, or what a page loads. */
+  /** Path prefixes of APIs and static resources. */
   private static final List<String> PROGRAMS =
       List.of(
           "/api/",
@@ -48,7 +51,7 @@ public enum Pages {
           "/audit",
           "/errors");
 
-  /** A path on this very server: no backslash that browsers read as a slash. */
+  /** A local path. Backslashes are excluded because browsers read them as slashes. */
   private static final Pattern OWN = Pattern.compile("/(?![/\\\\])[^\\\\\\p{Cntrl}]*");
 
   private final String policy;
@@ -57,12 +60,12 @@ public enum Pages {
     this.policy = policy;
   }
 
-  /** What the browser may load and run for it (W3C Content Security Policy). */
+  /** Returns the Content Security Policy. */
   String policy() {
     return policy;
   }
 
-  /** Where nothing is known by that address, people are told so by a page, programs are not. */
+  /** Classifies a request. An unknown path is a page only if the client accepts HTML. */
   public static Pages asked(HttpServletRequest request) {
     String path = request.getRequestURI().substring(request.getContextPath().length());
     if (path.startsWith("/openapi/ui")) {
@@ -87,9 +90,9 @@ public enum Pages {
   }
 
   /**
-   * Where somebody may be sent after signing in: never to another host.
+   * Returns a safe redirect target after sign-in, never on another host.
    *
-   * @param wanted as it came; null where nothing did
+   * @param wanted the untrusted requested path, or null
    */
   public static String ownPathOr(@Nullable String wanted, String otherwise) {
     return wanted != null && OWN.matcher(wanted).matches() ? wanted : otherwise;

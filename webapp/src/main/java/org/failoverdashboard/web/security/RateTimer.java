@@ -15,7 +15,9 @@ import jakarta.inject.Inject;
 import jakarta.inject.Provider;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Lets instances know of each other how much people ask, and follows a changed limit. */
+/**
+ * Synchronizes request counts between instances every second and applies changes to the rate limit.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -25,7 +27,7 @@ public class RateTimer {
 
   @Inject private SignIn signIn;
 
-  /** Looked up anew each time: the configuration may change while the program runs. */
+  /** Read each time, because the configuration may change at runtime. */
   @Inject
   @ConfigProperty(name = "failover.limits.requests-per-second", defaultValue = "1000")
   private Provider<Integer> perSecond;

@@ -7,11 +7,11 @@ import java.util.Optional;
 import org.failoverdashboard.access.api.Identity;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers with a request who sent it. */
+/** Attaches the authenticated identity to a request. */
 public final class RequestIdentity {
   private static final String ATTRIBUTE = RequestIdentity.class.getName();
 
-  /** What the container hands on to what outlives the request. */
+  /** Carries the identity to WebSockets, which outlive the request. */
   private static final class Proved extends CallerPrincipal {
     private static final long serialVersionUID = 1;
 
@@ -25,18 +25,18 @@ public final class RequestIdentity {
 
   private RequestIdentity() {}
 
-  /** Gives what the container should call them by. */
+  /** Attaches the identity and returns its container principal. */
   static CallerPrincipal as(Identity who, HttpServletRequest request) {
     request.setAttribute(ATTRIBUTE, who);
     return new Proved(who);
   }
 
-  /** Empty where anybody may come: nobody was asked for who they are. */
+  /** Returns the request's identity, or empty on a public path. */
   public static Optional<Identity> in(HttpServletRequest request) {
     return Optional.ofNullable((Identity) request.getAttribute(ATTRIBUTE));
   }
 
-  /** Who that was when they proved it; empty when the container made the principal up itself. */
+  /** Returns the identity as of authentication, or empty if the container created the principal. */
   public static Optional<Identity> behind(@Nullable Principal principal) {
     return principal instanceof Proved proved ? Optional.of(proved.who) : Optional.empty();
   }

@@ -7,8 +7,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How fast one person, one key, or one address of nobody in particular may ask: a bucket of as many
- * requests as two seconds allow, which fills up steadily.
+ * A token bucket rate limiter per user, API key or anonymous IP address. It allows bursts of two
+ * seconds.
  */
 public final class RequestRate {
   private static final int MOST_REMEMBERED = 100_000;
@@ -36,12 +36,12 @@ public final class RequestRate {
             .build();
   }
 
-  /** From now on as many. */
+  /** Sets the limit in requests per second. */
   void limit(int now) {
     perSecond = now;
   }
 
-  /** Counts one more request; false when it came too soon. */
+  /** Counts a request; returns false if it exceeds the limit. */
   public boolean allows(String who) {
     if (perSecond == 0) {
       return true;
@@ -50,7 +50,9 @@ public final class RequestRate {
     return after.allowed();
   }
 
-  /** As many came that were let in elsewhere: at worst nothing more is let in for two seconds. */
+  /**
+   * Deducts requests that other instances accepted. This blocks the caller for at most two seconds.
+   */
   void took(String who, long many) {
     buckets
         .asMap()
@@ -62,7 +64,7 @@ public final class RequestRate {
             });
   }
 
-  /** Whether as many may come at once as ever. */
+  /** Returns whether the bucket is full. */
   boolean rested(String who) {
     return filled(buckets.getIfPresent(who)).left() >= most();
   }

@@ -8,8 +8,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
 /**
- * Tells browsers what not to do with an answer. Stands in {@code web.xml}, so that it comes before
- * every filter that may refuse.
+ * Adds security and caching headers to every response. It is declared in {@code web.xml} so that it
+ * runs before any filter that may reject a request.
  */
 public class SecurityHeaders extends HttpFilter {
   private static final long serialVersionUID = 1;
@@ -33,8 +33,8 @@ public class SecurityHeaders extends HttpFilter {
   }
 
   /**
-   * The build names parts of scripts by their content; other scripts and styles are asked for again
-   * each time, and answered by "not modified".
+   * Script chunks have content-hashed names and are immutable. Other assets are revalidated each
+   * time.
    */
   private static String caching(HttpServletRequest request, Pages page) {
     if (request.getRequestURI().startsWith(request.getContextPath() + "/assets/part-")) {

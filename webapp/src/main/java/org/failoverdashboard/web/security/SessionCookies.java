@@ -8,14 +8,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The cookies that carry a browser's session: no script reads them, no other site sends them. The
- * first two stay until the session's end: an access token that has ended still shows whose refresh
- * token comes with it while the control database is away.
+ * The HttpOnly, same-site cookies that authenticate a browser. Both token cookies last for the
+ * whole session, because an expired access token still validates its refresh token while the
+ * control database is unavailable.
  */
 enum SessionCookies {
   ACCESS("failover_token"),
   REFRESH("failover_refresh"),
-  /** The key of a screen on the wall. */
+  /** The API key of a wall display. */
   SCREEN("failover_screen");
 
   private final String label;
@@ -24,12 +24,12 @@ enum SessionCookies {
     this.label = label;
   }
 
-  /** Whether the browser added an identity by itself. */
+  /** Returns whether the request has any authentication cookie. */
   static boolean any(HttpServletRequest request) {
     return Stream.of(values()).anyMatch(cookie -> cookie.read(request).isPresent());
   }
 
-  /** Whether the browser was signed in by a person, however that session has ended. */
+  /** Returns whether the request has a user session cookie, valid or not. */
   static boolean anySession(HttpServletRequest request) {
     return ACCESS.read(request).isPresent() || REFRESH.read(request).isPresent();
   }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Why somebody who was signed in stands before the sign-in page again, which says so. */
+/** The reason why a session ended, shown on the sign-in page. */
 public enum SessionEnd {
-  OVER("Your session is over: its time had come, or it was ended elsewhere. Sign in to go on."),
-  PASSWORD_CHANGED("Your password is changed. Sign in with the new one."),
+  OVER("Your session has expired or was revoked. Sign in to continue."),
+  PASSWORD_CHANGED("Your password was changed. Sign in with the new one."),
   EVERYWHERE("You are signed out everywhere.");
 
   public static final String PARAMETER = "ended";
@@ -23,7 +23,7 @@ public enum SessionEnd {
     return sentence;
   }
 
-  /** What the sign-in page's address has for it. */
+  /** Returns the query string for the sign-in page. */
   public String query() {
     return PARAMETER + "=" + word();
   }
@@ -33,7 +33,7 @@ public enum SessionEnd {
   }
 
   /**
-   * @param word as it stands in an address; null where it has none
+   * @param word the query parameter value, or null
    */
   public static Optional<SessionEnd> of(@Nullable String word) {
     return Stream.of(values()).filter(end -> end.word().equals(word)).findFirst();

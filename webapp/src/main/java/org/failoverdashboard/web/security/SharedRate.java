@@ -9,18 +9,15 @@ import org.failoverdashboard.monitoring.api.sharing.SharedCounts;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * A {@link RequestRate} over all instances together. No request waits for Redis: each instance
- * counts by itself, and about once a second tells the others how many it let in, and takes off what
- * they did. While Redis is away each goes on by itself.
+ * Applies one request rate limit across all instances. Requests never wait for Redis: each instance
+ * counts locally and exchanges its counts about once a second. While Redis is unavailable, each
+ * instance limits on its own.
  */
 final class SharedRate {
   private static final String KEY = "rate:";
   private static final Duration KEPT = Duration.ofMinutes(1);
 
-  /**
-   * Who asks more slowly than this part of what is allowed is nobody's affair: so many who ask now
-   * and then cost Redis nothing.
-   */
+  /** Callers below this fraction of the limit are not shared, so light use causes no Redis load. */
   private static final int PART = 20;
 
   private volatile int perSecond;
@@ -28,7 +25,7 @@ final class SharedRate {
   private final SharedCounts counts;
   private final Map<String, Integer> letIn = new ConcurrentHashMap<>();
 
-  /** How many all had let in together when this was last asked. */
+  /** The totals of all instances at the last exchange. */
   private Map<String, Long> before = Map.of();
 
   /**
@@ -40,13 +37,13 @@ final class SharedRate {
     this.counts = counts;
   }
 
-  /** From now on as many. */
+  /** Sets the limit in requests per second. */
   void limit(int now) {
     perSecond = now;
     rate.limit(now);
   }
 
-  /** Counts one more request; false when it came too soon. */
+  /** Counts a request; returns false if it exceeds the limit. */
   boolean allows(String who) {
     boolean allowed = rate.allows(who);
     if (allowed && perSecond > 0) {
@@ -77,7 +74,7 @@ final class SharedRate {
         taken.put(KEY + who, many);
       }
     }
-    // Who was just slowed down here may go on elsewhere.
+    // A caller that was throttled here may continue on another instance.
     for (String key : before.keySet()) {
       if (!rate.rested(key.substring(KEY.length()))) {
         taken.putIfAbsent(key, 0);

@@ -36,9 +36,9 @@ import org.jose4j.lang.JoseException;
 import org.jose4j.lang.UnresolvableKeyException;
 
 /**
- * The access tokens (JSON Web Token, RFC 7519, ECDSA on P-256 with SHA-256) that say whose session
- * a request belongs to, so that no instance needs to ask for it. Other programs can verify them by
- * MicroProfile JWT 2.1, and get name and roles; here rights come from memory.
+ * Issues access tokens (JWT, RFC 7519, signed with ES256) and resolves them to sessions without a
+ * database query. Tokens follow MicroProfile JWT 2.1; bearer tokens must also pass {@link
+ * MicroProfileJwtVerifier}. The roles in a token are for other services only.
  */
 final class Tokens {
   static final String ALGORITHM = AlgorithmIdentifiers.ECDSA_USING_P256_CURVE_AND_SHA256;
@@ -55,9 +55,9 @@ final class Tokens {
   private static final String GROUPS = "groups";
 
   /**
-   * Of all claims in JSON. Browsers need not keep a cookie of more than 4,096 bytes (RFC 6265,
-   * 6.1): Base64 makes four of three, header and signature are 184, the cookie's name and
-   * attributes less than 130.
+   * The maximum size of the claims as JSON. Browsers may drop cookies over 4,096 bytes (RFC 6265,
+   * 6.1). Base64 adds a third, the header and signature take 184 bytes, and the cookie's name and
+   * attributes fewer than 130.
    */
   private static final int MOST_BYTES = 2_800;
 
@@ -65,9 +65,9 @@ final class Tokens {
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(1);
 
   /**
-   * What a genuine token says.
+   * The claims of a token with a valid signature.
    *
-   * @param key by which it was signed
+   * @param key the id of the signing key
    */
   private record Genuine(Payload who, String key, Instant issued, Instant ends) {}
 
@@ -75,7 +75,7 @@ final class Tokens {
   private final Ids ids;
   private final Time time;
 
-  /** Verifying a signature costs more than most requests do: for each token it is done once. */
+  /** Cached, because verifying a signature costs more than most requests. */
   private final Cache<String, Genuine> remembered;
 
   Tokens(TokenKeys keys, Ids ids, Time time) {
@@ -91,9 +91,9 @@ final class Tokens {
   }
 
   /**
-   * Good for ten minutes, and no longer than the session.
+   * Issues a token that is valid for ten minutes, or until the session ends.
    *
-   * @param groups told to others as far as there is room
+   * @param groups included as far as they fit
    */
   String issue(Payload who, Groups groups) {
     Session session = who.session();
@@ -132,21 +132,21 @@ final class Tokens {
     }
   }
 
-  /** Whose session the token names; empty when it is forged, broken or no longer good. */
+  /** Returns the token's session, or empty if the token is invalid or expired. */
   Optional<Payload> verify(String token) {
     return verified(token, TokenKeys.CLOCK_SKEW);
   }
 
   /**
-   * Whose session a token names that may have ended while the session goes on; it counts only
-   * together with what renews it.
+   * Like {@link #verify}, but accepts an expired token during its session's lifetime. It
+   * authenticates a request only together with its refresh token.
    */
   Optional<Payload> verifyEnded(String token) {
     return verified(token, Sessions.LIFE);
   }
 
   /**
-   * @param late how long after its end it is taken
+   * @param late how long after expiry the token is accepted
    */
   private Optional<Payload> verified(String token, Duration late) {
     return genuine(token, late).filter(said -> counts(said, late)).map(Genuine::who);
@@ -162,7 +162,7 @@ final class Tokens {
     return read;
   }
 
-  /** What may have changed since the signature was verified. */
+  /** Rechecks what may have changed since the signature was verified. */
   private boolean counts(Genuine said, Duration late) {
     Instant now = time.now();
     boolean fromTheFuture = said.issued().isAfter(now.plus(TokenKeys.CLOCK_SKEW));
@@ -198,7 +198,7 @@ final class Tokens {
   private Key key(String id) throws UnresolvableKeyException {
     return keys.counting(String.valueOf(id))
         .map(key -> key.pair().getPublic())
-        .orElseThrow(() -> new UnresolvableKeyException("No key of that id counts."));
+        .orElseThrow(() -> new UnresolvableKeyException("Unknown or retired signing key."));
   }
 
   private Optional<Genuine> read(JwtClaims claims, String key) throws MalformedClaimException {
@@ -225,15 +225,14 @@ final class Tokens {
   }
 
   /**
-   * What an access token says.
+   * The session data in an access token.
    *
-   * @param renewal hash of the refresh token that renews it: whoever shows both had them together
+   * @param renewal the hash of the refresh token that was issued with it
    */
   record Payload(Session session, String renewal) {}
 
   /**
-   * What a token tells other programs of somebody's roles, in the order in which they count: first
-   * those for everywhere.
+   * The roles in a token's {@code groups} claim, installation-wide ones first.
    *
    * @param names such as {@code viewer} and {@code operator:orders}
    */
@@ -245,9 +244,7 @@ final class Tokens {
       names = List.copyOf(names);
     }
 
-    /**
-     * None of somebody who has to change the password first: here that one may do nothing either.
-     */
+    /** Returns the user's roles, or none while the password is temporary. */
     static Groups of(Identity who) {
       if (who.mustChangePassword()) {
         return new Groups(List.of());
@@ -261,9 +258,9 @@ final class Tokens {
     }
 
     /**
-     * As many as there is room for: fewer rights elsewhere, never more.
+     * Returns the roles that fit. Truncation can only reduce permissions.
      *
-     * @param bytes of room in JSON
+     * @param bytes the space available in JSON
      */
     Groups within(int bytes) {
       List<String> fitting = new ArrayList<>();

@@ -3,10 +3,7 @@ package org.failoverdashboard.web.security;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * How many may be inside at once: in all, and of one address or person, so that one alone does not
- * keep all others out.
- */
+/** Limits concurrent work in total and per caller, so that one caller cannot exclude all others. */
 public final class Turnstile {
   private final int most;
   private final int mostOfOne;
@@ -18,7 +15,7 @@ public final class Turnstile {
     this.mostOfOne = mostOfOne;
   }
 
-  /** Whoever was let in has to {@link #leave}. */
+  /** Tries to take a slot. After success the caller must call {@link #leave}. */
   public synchronized boolean enter(String who) {
     int ofOne = inside.getOrDefault(who, 0);
     if (all >= most || ofOne >= mostOfOne) {

@@ -10,18 +10,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.web.access.AccessRule.Way;
+import org.failoverdashboard.web.rest.PathAliases;
 import org.junit.jupiter.api.Test;
 
 /**
- * The tables of {@code docs/access.md} are the table of operations as people read it. A change of
- * rights is a difference there; run with {@code -Ddocs.write=true} to take it over.
+ * The tables of {@code docs/access.md} are generated from the permission table. Run with {@code
+ * -Ddocs.write=true} to update them.
  */
 class AccessDocumentTest {
   private static final Path DOCUMENT = Path.of("..", "docs", "access.md");
   private static final String BEGIN = "<!-- written by AccessDocumentTest -->\n";
 
   @Test
-  void theDocumentSaysWhatTheTableDoes() throws IOException {
+  void theDocumentMatchesThePermissionTable() throws IOException {
     String text = Files.readString(DOCUMENT);
     String head = text.substring(0, text.indexOf(BEGIN) + BEGIN.length());
     if (Boolean.getBoolean("docs.write")) {
@@ -48,25 +49,33 @@ class AccessDocumentTest {
     return Stream.concat(
             Stream.of(
                 "### " + title + "\n",
-                "| operation | viewer | operator | admin | auditor | one cluster |",
+                "| operation | viewer | operator | admin | auditor | per-cluster role |",
                 "|---|---|---|---|---|---|"),
             Operations.all().stream().filter(row -> row.way() == way).map(AccessDocumentTest::row))
         .collect(Collectors.joining("\n", "", "\n"));
   }
 
+  private static String name(AccessRule row) {
+    if (row.way() != Way.REST) {
+      return row.name();
+    }
+    int path = row.name().indexOf('/');
+    return row.name().substring(0, path) + PathAliases.toStandard(row.name().substring(path));
+  }
+
   private static String reach(AccessRule row) {
     return switch (row.reach()) {
       case INSTALLATION -> "";
-      case CLUSTER -> "enough";
-      case PART -> "its part";
+      case CLUSTER -> "yes";
+      case PART -> "filtered";
     };
   }
 
   private static String row(AccessRule row) {
     String cells =
         Stream.of(Role.VIEWER, Role.OPERATOR, Role.ADMIN, Role.AUDITOR)
-            .map(role -> row.self() ? "oneself" : row.may().contains(role) ? "yes" : "")
+            .map(role -> row.self() ? "own account" : row.may().contains(role) ? "yes" : "")
             .collect(Collectors.joining(" | "));
-    return "| `%s` | %s | %s |".formatted(row.name(), cells, reach(row));
+    return "| `%s` | %s | %s |".formatted(name(row), cells, reach(row));
   }
 }

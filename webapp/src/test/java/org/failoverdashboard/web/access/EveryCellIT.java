@@ -20,7 +20,7 @@ import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Every cell of the table of operations, asked of the running program from outside. */
+/** Checks every cell of the permission table against a running server. */
 final class EveryCellIT {
   private static final int UNAUTHENTICATED = 401;
   private static final int FORBIDDEN = 403;
@@ -44,7 +44,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void restAnswersWhoeverTheTableNamesAndNobodyElse() throws Exception {
+  void restAllowsExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
     for (AccessRule row : rows(Way.REST)) {
       softly.assertThat(rest(nobody, row)).as(row.name()).isEqualTo(UNAUTHENTICATED);
@@ -64,7 +64,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void pagesOpenForWhoeverTheTableNamesAndNobodyElse() throws Exception {
+  void pagesAllowExactlyTheListedRoles() throws Exception {
     SoftAssertions softly = new SoftAssertions();
     for (AccessRule row : rows(Way.PAGE)) {
       String path = row.name().replace("/**", "/openapi.json").replace("{}", "new");
@@ -89,7 +89,7 @@ final class EveryCellIT {
    * them the button. An action without a row is a failure here, whoever sends it.
    */
   @Test
-  void formsDoNothingForWhoeverTheTableDoesNotName() throws Exception {
+  void formsRejectUnlistedRoles() throws Exception {
     Map<String, String> addresses = addresses();
     SoftAssertions softly = new SoftAssertions();
     for (FormButton button : FormButton.all()) {
@@ -168,7 +168,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void theWebSocketTalksToWhoeverTheTableNamesAndNobodyElse() throws Exception {
+  void theWebSocketAllowsExactlyTheListedRoles() throws Exception {
     for (Role role : Role.values()) {
       assertThat(person(role).listen().first().get(20, TimeUnit.SECONDS)).contains("snapshot");
     }
@@ -177,7 +177,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void aRoleOnOneClusterCountsThereAlone() throws Exception {
+  void aClusterRoleAppliesOnlyToThatCluster() throws Exception {
     Visitor operator = staff.employ("cell.orders", "operator:orders");
 
     assertThat(status(operator, "POST", "/clusters/orders/pause")).isEqualTo(400);
@@ -194,7 +194,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void aPasswordThatSomebodyElseChoseHasToBeChangedFirst() throws Exception {
+  void aTemporaryPasswordMustBeChangedFirst() throws Exception {
     Visitor fresh = staff.hire("cell.fresh", "admin");
 
     assertThat(fresh.rest("GET", "/status", "").body()).contains("password-must-be-changed");
@@ -207,7 +207,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void whoLosesTheRightsIsCutOffWithinFiveSeconds() throws Exception {
+  void aUserWhoLosesPermissionsIsDisconnectedWithinFiveSeconds() throws Exception {
     Visitor viewer = staff.employ("cell.leaves", "viewer");
     Visitor.Listening listening = viewer.listen();
     assertThat(listening.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
@@ -219,7 +219,7 @@ final class EveryCellIT {
   }
 
   @Test
-  void whatIsDeniedIsRemembered() throws Exception {
+  void denialsAreAudited() throws Exception {
     status(person(Role.VIEWER), "POST", "/clusters/orders/drill");
 
     String events =
@@ -235,9 +235,9 @@ final class EveryCellIT {
   }
 
   @Test
-  void whoStandsInTheConfigurationIsNotDeleted() throws Exception {
+  void theConfiguredAdministratorCannotBeDeleted() throws Exception {
     assertThat(staff.admin().rest("DELETE", "/people/admin", "").body())
-        .contains("stands in the configuration");
+        .contains("is defined in the configuration");
   }
 
   private static Visitor person(Role role) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Forms that somebody sends who was never shown them, or who takes out what Faces put in. */
+/** Tests unauthorized and incomplete form submissions. */
 final class FormsIT {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String NODE = "/clusters/catalog/nodes/catalog-us-west-2";
@@ -23,7 +23,7 @@ final class FormsIT {
   private final Visitor admin = staff.admin();
 
   @Test
-  void whoMayNotSendsAFormInVain() throws Exception {
+  void anUnauthorizedSubmissionHasNoEffect() throws Exception {
     int before = priority();
     FacesForm form = form().with("form:priority", Integer.toString(before + 7)).pressed("save");
 
@@ -44,7 +44,7 @@ final class FormsIT {
   }
 
   @Test
-  void whoMaySendsTheSameFormAndItIsDone() throws Exception {
+  void anAuthorizedSubmissionSucceeds() throws Exception {
     int before = priority();
 
     assertThat(admin.send(form().with("form:priority", "7").pressed("save")).statusCode())
@@ -72,7 +72,7 @@ final class FormsIT {
   }
 
   @Test
-  void aPersonWhoseFormIsRefusedReadsAPageWithTheWayBack() throws Exception {
+  void aRejectedSubmissionShowsAnErrorPage() throws Exception {
     FacesForm form = form().with("form:priority", "9").pressed("save");
 
     HttpResponse<String> refused = admin.browse(form.without(FacesForm.NONCE));
@@ -80,11 +80,11 @@ final class FormsIT {
     assertThat(refused.statusCode()).isEqualTo(400);
     assertThat(refused.headers().firstValue("Content-Type").orElse("")).startsWith("text/html");
     assertThat(refused.body())
-        .contains("The form cannot be taken", "Nothing was done", "href=\"" + PAGE + "\"");
+        .contains("Invalid form submission", "Nothing was changed", "href=\"" + PAGE + "\"");
   }
 
   @Test
-  void aPersonWhoseTokenHasEndedMeanwhileIsAskedToSignInAgain() throws Exception {
+  void aSubmissionWithAnExpiredTokenRedirectsToSignIn() throws Exception {
     FacesForm form = form().with("form:priority", "9").pressed("save");
 
     HttpResponse<String> asked = Visitor.nobody(program.uri()).browse(form);
@@ -95,7 +95,7 @@ final class FormsIT {
   }
 
   @Test
-  void nobodySignsInByAFormWithoutNonceAndNoStateThatFacesDidNotWriteIsRead() throws Exception {
+  void signInRejectsAMissingNonceOrForgedViewState() throws Exception {
     Visitor nobody = Visitor.nobody(program.uri());
     FacesForm login = FacesForm.of(nobody.page("/login.xhtml").body()).pressed("enter");
     assertThat(nobody.send(login.without(FacesForm.NONCE)).statusCode()).isEqualTo(400);

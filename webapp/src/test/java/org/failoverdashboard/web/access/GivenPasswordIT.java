@@ -9,19 +9,19 @@ import org.failoverdashboard.web.Programs;
 import org.failoverdashboard.web.system.RunningSystem;
 import org.junit.jupiter.api.Test;
 
-/** A password that an administrator gave ends by itself; giving another one begins anew. */
+/** Tests the expiry and reset of temporary passwords. */
 final class GivenPasswordIT {
   private static final String NAME = "given.jane";
-  private static final String ADVICE = "was given to you by somebody else, and has expired";
+  private static final String ADVICE = "Your temporary password has expired";
 
   private final Program program = RunningSystem.get().program().program();
   private final Staff staff = new Staff(program);
 
   @Test
-  void oneThatWasNotChangedInTimeLetsNobodyInUntilAnotherIsGiven() throws Exception {
+  void anExpiredTemporaryPasswordIsRejectedUntilReset() throws Exception {
     Visitor jane = staff.hire(NAME, "viewer");
     assertThat(jane.rest("GET", "/me", "").statusCode()).isEqualTo(200);
-    assertThat(staff.admin().page("/access").body()).contains("has to change the password by ");
+    assertThat(staff.admin().page("/access").body()).contains("must change password by ");
     givenLongAgo();
 
     String refused = RunningSystem.get().await("that it has expired", () -> refused(jane));
@@ -30,7 +30,7 @@ final class GivenPasswordIT {
     Browser browser = new Browser(program.uri());
     assertThat(browser.signIn(NAME, Staff.GIVEN).body()).contains(ADVICE);
     assertThat(browser.isSignedIn()).isFalse();
-    assertThat(staff.admin().page("/access").body()).contains("the given password has expired");
+    assertThat(staff.admin().page("/access").body()).contains("temporary password expired");
 
     assertThat(
             staff

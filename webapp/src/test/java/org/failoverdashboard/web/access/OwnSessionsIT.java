@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** People see and end their own sessions; what nobody uses ends by itself. */
+/** Tests listing and revoking one's own sessions, and the idle timeout. */
 @Tag("slow")
 final class OwnSessionsIT {
   private static final String ME = "/api/v1/me";
@@ -35,7 +35,7 @@ final class OwnSessionsIT {
   }
 
   @Test
-  void oneSeesOnesSessionsAndEndsTheOther() throws Exception {
+  void aUserListsSessionsAndRevokesOne() throws Exception {
     JsonNode seen = sessions(here);
     assertThat(seen.findValuesAsText("browser")).containsOnly("Java-http-client").hasSize(2);
     assertThat(seen.findValuesAsText("address")).containsOnly("127.0.0.1");
@@ -56,7 +56,7 @@ final class OwnSessionsIT {
   }
 
   @Test
-  void nobodySeesOrEndsAnybodyElses() throws Exception {
+  void sessionsOfOtherUsersAreInaccessible() throws Exception {
     String janes = sessions(here).get(0).get("id").asText();
     staff.employ("own.john", "admin");
     Browser john = new Browser(program.uri());
@@ -69,10 +69,10 @@ final class OwnSessionsIT {
   }
 
   @Test
-  void thePageShowsThemAndEndsOne() throws Exception {
+  void theAccountPageListsAndRevokesSessions() throws Exception {
     String other = sessions(here).get(1).get("id").asText();
     String page = here.get("/account").body();
-    assertThat(page).contains("Java-http-client (this one)", "127.0.0.1", "Ends at the latest");
+    assertThat(page).contains("Java-http-client (current)", "127.0.0.1", "Expires");
 
     here.send(FacesForm.of(page, "form").with("form:session", other).pressed("end"));
 
@@ -92,7 +92,7 @@ final class OwnSessionsIT {
   }
 
   @Test
-  void whatNobodyUsesIsRenewedNoMore() throws Exception {
+  void anIdleSessionIsNotRenewed() throws Exception {
     usedLast(elsewhere, "131 minutes");
     elsewhere.forget(Browser.ACCESS);
 
@@ -102,7 +102,7 @@ final class OwnSessionsIT {
   }
 
   @Test
-  void whatNobodyUsesEndsByItselfAndAnOpenPageIsUse() throws Exception {
+  void anIdleSessionEndsUnlessAPageIsOpen() throws Exception {
     Visitor.Listening watched = here.listen();
     assertThat(watched.first().get(20, TimeUnit.SECONDS)).contains("snapshot");
     usedLast(here, "119 minutes");

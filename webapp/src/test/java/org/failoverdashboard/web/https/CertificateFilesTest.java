@@ -60,7 +60,7 @@ class CertificateFilesTest {
   }
 
   @Test
-  void aKeyStoreThatSomebodyElseWroteIsReplaced() throws IOException {
+  void anExternallyWrittenKeyStoreIsReplaced() throws IOException {
     files.follow();
     Files.writeString(files.store(), "nonsense");
 
@@ -105,14 +105,14 @@ class CertificateFilesTest {
   }
 
   @Test
-  void whatIsWrongIsToldAndWhatWasThereStays() throws IOException {
+  void invalidFilesAreReportedAndTheKeyStoreIsKept() throws IOException {
     files.follow();
     byte[] before = Files.readAllBytes(files.store());
 
     lay(second.certificates(), "shown.pem");
-    refused("is not that of a certificate");
+    refused("does not match any certificate");
     lay(second.key(), "shown.pem");
-    refused("holds no certificate");
+    refused("PEM certificate");
     Files.delete(directory.resolve("shown.pem"));
     refused("shown.pem cannot be read");
     Files.writeString(directory.resolve("shown.key"), "-----BEGIN RSA PRIVATE KEY-----\n");

@@ -28,12 +28,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** People of a company's directory at the running program; how the page looks: {@code OidcIT}. */
+/** Tests LDAP sign-in against a running server. {@code OidcIT} covers the page in a browser. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 final class LdapIT {
   private static final String ME = "/api/v1/me";
-  private static final String NO = "Name and password do not match";
+  private static final String NO = "Incorrect username or password";
   private static final String AWAY = "does not answer";
   private static final String WAIT = "Too many wrong passwords";
   private static final String RIGHT = CompanyDirectory.PASSWORD;
@@ -53,7 +53,7 @@ final class LdapIT {
   }
 
   @Test
-  void whoIsInAGroupHasItsRolesAndNoMore() throws Exception {
+  void aUserGetsExactlyTheRolesOfTheirGroups() throws Exception {
     Browser lena = signedIn("Lena ", RIGHT);
 
     assertThat(lena.get(ME).body())
@@ -64,7 +64,7 @@ final class LdapIT {
   }
 
   @Test
-  void whoHasTheNameOfSomebodyHereIsSomebodyElse() throws Exception {
+  void anLdapUserIsDistinctFromALocalUserOfTheSameName() throws Exception {
     assertThat(signedIn("admin", RIGHT).get(ME).body())
         .contains("\"name\":\"admin~directory\"", "\"grants\":[\"operator\"]");
     assertThat(signedIn("admin", company.program().adminPassword()).get(ME).body())
@@ -98,28 +98,28 @@ final class LdapIT {
 
   /** More often than one may be wrong. */
   @Test
-  void whoIsInNoGroupThatCountsIsToldWhatToAskForAndWhom() throws Exception {
+  void aUserWithoutAMappedGroupSeesHowToRequestAccess() throws Exception {
     for (int i = 0; i <= FREE; i++) {
       Browser lars = company.browser();
 
       assertThat(lars.signIn("lars", RIGHT).body())
-          .contains("none of your groups has a right here. Ask admin to put you into one")
-          .contains("Groups with a right: ldap-dba (operator), ldap-team (operator:ordesr).")
+          .contains("None of your groups has access to Failover Dashboard. Ask admin to add you")
+          .contains("Groups with access: ldap-dba (operator), ldap-team (operator:ordesr).")
           .doesNotContain(NO);
       assertThat(lars.isSignedIn()).isFalse();
     }
     assertThat(answerTo("lars", "wrong")).contains(NO).doesNotContain("ldap-dba");
-    refused("lars", "In no group that has a right here");
+    refused("lars", "None of the user's groups is mapped to a role");
   }
 
   @Test
-  void aPasswordOfTheDirectoryIsNoneOfPrograms() throws Exception {
+  void anLdapPasswordIsRejectedForApiAccess() throws Exception {
     assertThat(basic("lena", RIGHT, ME).statusCode()).isEqualTo(401);
     assertThat(basic("lena~directory", RIGHT, ME).statusCode()).isEqualTo(401);
   }
 
   @Test
-  void whoGuessesWaitsAndIsRemembered() throws Exception {
+  void failedAttemptsAreThrottledAndAudited() throws Exception {
     for (int i = 0; i <= FREE; i++) {
       assertThat(answerTo("guessed", "wrong " + i)).contains(NO);
     }
@@ -130,12 +130,12 @@ final class LdapIT {
   }
 
   @Test
-  void whoLeftEveryGroupIsOutWithTheNextSignIn() throws Exception {
+  void aUserRemovedFromAllGroupsLosesAccessAtTheNextSignIn() throws Exception {
     Browser before = signedIn("moved", RIGHT);
     company.people().move("moved", "ldap-cleaners");
     assertThat(before.get(ME).statusCode()).isEqualTo(200);
 
-    assertThat(answerTo("moved", RIGHT)).contains("none of your groups has a right here");
+    assertThat(answerTo("moved", RIGHT)).contains("None of your groups has access");
 
     assertThat(before.get(ME).statusCode()).isEqualTo(401);
     company.people().move("moved", "ldap-dba");
@@ -144,7 +144,7 @@ final class LdapIT {
 
   /** As releases kept people of Active Directory that did not read its identifier. */
   @Test
-  void whoCameFromAnotherAddressOfTheDirectoryIsTheSame() throws Exception {
+  void aUserKeepsTheAccountWhenTheServerAddressChanges() throws Exception {
     signedIn("moving", RIGHT);
     assertThat(
             changed(
@@ -160,7 +160,7 @@ final class LdapIT {
 
   /** As releases kept people of eDirectory, whose identifier is binary. */
   @Test
-  void whoWasKnownByADamagedIdentifierIsTheSame() throws Exception {
+  void aUserStoredWithADamagedIdKeepsTheAccount() throws Exception {
     byte[] id = HexFormat.of().parseHex("e5f0c1aa41db4a4fa1b2e5f0c1aa41db");
     company
         .people()
@@ -185,19 +185,20 @@ final class LdapIT {
   }
 
   @Test
-  void whoIsDisabledHereStaysOutWithTheRightPassword() throws Exception {
+  void aDisabledUserIsRejected() throws Exception {
     Browser before = signedIn("unwanted", RIGHT);
     assertThat(rest("PUT", "/people/unwanted~directory", "{\"disabled\":true}").statusCode())
         .isEqualTo(200);
 
-    assertThat(answerTo("unwanted", RIGHT)).contains("You are disabled here. Ask admin to enable");
+    assertThat(answerTo("unwanted", RIGHT))
+        .contains("Your account is disabled. Ask admin to enable");
     assertThat(before.get(ME).statusCode()).isEqualTo(401);
-    refused("unwanted", "Disabled here");
+    refused("unwanted", "The account is disabled");
   }
 
   /** In links and in addresses, too. */
   @Test
-  void whoseNameHasAnApostropheIsSomebodyLikeEverybody() throws Exception {
+  void aNameMayContainAnApostrophe() throws Exception {
     String name = "pat o'brien~directory";
     String encoded = "pat%20o%27brien%7Edirectory";
     Browser pat = signedIn("Pat O'Brien", RIGHT);
@@ -210,7 +211,7 @@ final class LdapIT {
 
   /** As FreeIPA shows everybody, below {@code cn=accounts} and {@code cn=compat}. */
   @Test
-  void whoStandsThereTwiceStaysOutAndTheLogSaysWhy() throws Exception {
+  void anAmbiguousNameIsRejectedAndLogged() throws Exception {
     for (String below : List.of("accounts", "compat")) {
       company
           .people()
@@ -225,14 +226,14 @@ final class LdapIT {
     assertThat(answerTo("twin", RIGHT)).contains(NO);
     assertThat(Files.readString(company.program().liberty().log()))
         .contains(
-            "FAILOVER_LDAP_FILTER finds several entries for one name below ou=people,dc=company;"
-                + " name a narrower FAILOVER_LDAP_PEOPLE");
+            "FAILOVER_LDAP_FILTER finds several entries for one name below"
+                + " ou=people,dc=company; set FAILOVER_LDAP_USERS to a narrower base DN");
   }
 
   /** As Active Directory says it; more often than one may be wrong. */
   @ParameterizedTest
   @ValueSource(strings = {"532", "773"})
-  void whosePasswordHasExpiredIsToldSo(String error) throws Exception {
+  void anExpiredPasswordIsReported(String error) throws Exception {
     company
         .people()
         .refuse(
@@ -243,7 +244,7 @@ final class LdapIT {
                 + ", v4563");
     for (int i = 0; i <= FREE; i++) {
       assertThat(answerTo("late", RIGHT))
-          .contains("Your password there has expired or must be changed. Change it there first.")
+          .contains("Your directory password has expired or must be changed.")
           .doesNotContain(NO);
     }
     assertThat(answerTo("late", "wrong")).contains(NO);
@@ -251,18 +252,18 @@ final class LdapIT {
   }
 
   @Test
-  void whoHasTheNameOfSomebodyWhoCameBeforeStaysOut() throws Exception {
+  void aNameTakenByAnEarlierAccountIsRejected() throws Exception {
     signedIn("namesake", RIGHT);
     assertThat(changed("update person set subject = 'other' where name = 'namesake~directory'"))
         .isEqualTo(1);
 
-    assertThat(answerTo("namesake", RIGHT)).contains("Somebody else of your name came from there");
-    refused("namesake", "Somebody else from there had this name before");
+    assertThat(answerTo("namesake", RIGHT)).contains("already has your username");
+    refused("namesake", "Another account from this identity provider already has this name");
   }
 
   /** As releases left people that took another address for another directory. */
   @Test
-  void whoIsStoredTwiceIsDisabledAndLosesRightsAsBoth() throws Exception {
+  void duplicateAccountsAreDisabledAndRevokedTogether() throws Exception {
     signedIn("twice", RIGHT);
     assertThat(
             changed(
@@ -273,12 +274,12 @@ final class LdapIT {
 
     for (String one : List.of("twice~directory", "twice~10.0.0.9")) {
       changed("update person set disabled = name = '" + one + "' where name like 'twice~%'");
-      assertThat(answerTo("twice", RIGHT)).as(one).contains("You are disabled here");
+      assertThat(answerTo("twice", RIGHT)).as(one).contains("Your account is disabled");
     }
     changed("update person set disabled = false where name like 'twice~%'");
     assertThat(signedIn("twice", RIGHT).get(ME).body()).contains("twice~directory");
     company.people().move("twice", "ldap-cleaners");
-    assertThat(answerTo("twice", RIGHT)).contains("none of your groups has a right here");
+    assertThat(answerTo("twice", RIGHT)).contains("None of your groups has access");
     assertThat(changed("delete from person where name like 'twice~%' and grants = ''"))
         .isEqualTo(2);
   }
@@ -288,7 +289,7 @@ final class LdapIT {
   }
 
   @Test
-  void rightsOfGroupsArePreviewedAndWhatIsMisspeltIsTold() throws Exception {
+  void groupGrantsArePreviewedAndTyposAreReported() throws Exception {
     Browser admin = signedIn("admin", company.program().adminPassword());
 
     assertThat(admin.get("/access?could=act").body())
@@ -307,7 +308,7 @@ final class LdapIT {
   }
 
   @Test
-  void whileTheDirectoryIsAwayThePageSaysSoAndNothingCountsAsWrong() throws Exception {
+  void aDirectoryOutageIsReportedAndNotCountedAsAFailure() throws Exception {
     Browser before = signedIn("lena", RIGHT);
     company.people().away();
     try {

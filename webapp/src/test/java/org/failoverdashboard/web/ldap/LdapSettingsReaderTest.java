@@ -64,22 +64,22 @@ final class LdapSettingsReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "FAILOVER_LDAP_URL|ldap://ldap.example.com|FAILOVER_LDAP_URL \"ldap://ldap.example.com\" is"
-            + " no ldaps://",
-        "FAILOVER_LDAP_URL|ldaps://a.example.com ldap://localhost|must begin each address alike",
-        "FAILOVER_LDAP_GROUPS|groups|FAILOVER_LDAP_GROUPS \"groups\" is no entry's name",
-        "FAILOVER_LDAP_PEOPLE||FAILOVER_LDAP_PEOPLE is missing: name the entry",
+        "FAILOVER_LDAP_URL|ldap://ldap.example.com|FAILOVER_LDAP_URL"
+            + " \"ldap://ldap.example.com\" is not an ldaps://",
+        "FAILOVER_LDAP_URL|ldaps://a.example.com ldap://localhost|must use the same scheme",
+        "FAILOVER_LDAP_GROUPS|groups|FAILOVER_LDAP_GROUPS \"groups\" is not a valid DN",
+        "FAILOVER_LDAP_PEOPLE||FAILOVER_LDAP_USERS is missing: set it to the base DN",
         "FAILOVER_LDAP_ROLES||FAILOVER_LDAP_ROLES is missing",
-        "FAILOVER_LDAP_ROLES|dba=boss|\"boss\" of group dba is no role",
-        "FAILOVER_LDAP_PEOPLE|people|FAILOVER_LDAP_PEOPLE \"people\" is no entry's name",
+        "FAILOVER_LDAP_ROLES|dba=boss|\"boss\" of group dba is not a valid role",
+        "FAILOVER_LDAP_PEOPLE|people|FAILOVER_LDAP_USERS \"people\" is not a valid DN",
         "FAILOVER_LDAP_STARTTLS|yes|FAILOVER_LDAP_STARTTLS \"yes\" must be true or false",
-        "FAILOVER_LDAP_STARTTLS|true|FAILOVER_LDAP_STARTTLS goes with ldap:// alone",
+        "FAILOVER_LDAP_STARTTLS|true|FAILOVER_LDAP_STARTTLS requires ldap://",
         "FAILOVER_LDAP_FILTER|(uid={0}|FAILOVER_LDAP_FILTER \"(uid={0}\" must be a filter",
         "FAILOVER_LDAP_FILTER|uid|FAILOVER_LDAP_FILTER \"uid\" must be a filter with {0}",
-        "FAILOVER_LDAP_SESSION|1h|FAILOVER_LDAP_SESSION \"1h\" is no time",
+        "FAILOVER_LDAP_SESSION|1h|FAILOVER_LDAP_SESSION \"1h\" must be a duration",
         "FAILOVER_LDAP_LABEL|A B|FAILOVER_LDAP_LABEL \"A B\" must be",
       })
-  void whatIsWrongIsNamedWithWhatToDo(String name, String value, String told) {
+  void anInvalidSettingIsReportedWithAdvice(String name, String value, String told) {
     given.remove(name);
     if (value != null) {
       given.put(name, value);

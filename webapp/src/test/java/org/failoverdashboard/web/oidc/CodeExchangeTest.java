@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tokens of a provider: the right one, and everything that is not. */
+/** Tests the code exchange with valid and invalid ID tokens. */
 final class CodeExchangeTest {
   private static final URI BACK = URI.create("http://127.0.0.1:9080/oidc/callback");
 
@@ -67,7 +67,7 @@ final class CodeExchangeTest {
   }
 
   @Test
-  void whoIsVouchedForIsRead() throws Exception {
+  void aValidTokenYieldsTheUser() throws Exception {
     fake.idToken = fake.signed(good().build());
 
     var vouched = new Claims(fake.settings()).vouched(exchange());
@@ -125,21 +125,21 @@ final class CodeExchangeTest {
   }
 
   @Test
-  void aProviderThatIsAwayIsTold() {
+  void anUnreachableProviderIsReported() {
     fake.close();
 
     RefusedException refused = catchThrowableOfType(RefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
-    assertThat(refused.detail()).contains(fake.place() + "/token does not answer");
+    assertThat(refused.detail()).contains(fake.place() + "/token is unavailable");
   }
 
   @Test
-  void aDescriptionThatIsNotTheIssuersIsToldWithItsPlace() {
+  void anIssuerMismatchIsReportedWithTheDiscoveryUrl() {
     fake.issuer = "https://elsewhere.example.com";
     assertThatThrownBy(() -> Provider.discover(fake.settings(), http))
         .hasMessageContaining(fake.place() + "/.well-known/openid-configuration cannot be read")
-        .hasMessageContaining("its issuer is https://elsewhere.example.com");
+        .hasMessageContaining("the reported issuer is https://elsewhere.example.com");
 
     fake.status = 404;
     assertThatThrownBy(() -> Provider.discover(fake.settings(), http))
@@ -160,7 +160,7 @@ final class CodeExchangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Jane.O'Brien@example.com", "Renée van der Berg", "सीता", "jane!^_+-1"})
-  void whoeverTheProviderMayNameHasThatNameHere(String name) throws Exception {
+  void acceptsTheUsernamesThatProvidersAllow(String name) throws Exception {
     fake.idToken = fake.signed(good().claim("preferred_username", name).build());
 
     assertThat(new Claims(fake.settings()).vouched(exchange()).name())
@@ -240,7 +240,7 @@ final class CodeExchangeTest {
 
   /** As Authelia, GitLab and Zitadel do it. */
   @Test
-  void whatTheTokenLacksIsAskedForWhereTheProviderTellsOfPeople() throws Exception {
+  void missingClaimsAreFetchedFromUserInfo() throws Exception {
     fake.idToken =
         fake.signed(good().claim("groups", null).claim("preferred_username", null).build());
     fake.userInfo =
@@ -255,14 +255,14 @@ final class CodeExchangeTest {
   /** Administrators have to see why. */
   @ParameterizedTest
   @ValueSource(ints = {401, 403, 404})
-  void aProviderThatTellsNothingOfPeopleIsNamedWithItsAnswer(int status) throws Exception {
+  void aRejectedUserInfoRequestIsReportedWithItsStatus(int status) throws Exception {
     fake.idToken = fake.signed(good().claim("groups", null).build());
     fake.withoutUserInfo = status;
     var proved = exchange();
 
     assertThatThrownBy(() -> new Claims(fake.settings()).vouched(proved))
         .hasMessageContaining("The claim groups names no group")
-        .hasMessageContaining("/userinfo tells nothing of this person: status " + status);
+        .hasMessageContaining("/userinfo returned no claims for this user: status " + status);
   }
 
   /**
@@ -270,18 +270,18 @@ final class CodeExchangeTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {429, 500, 503})
-  void aProviderThatCannotTellOfPeopleIsAway(int status) throws Exception {
+  void aUserInfoServerErrorMeansUnavailable(int status) throws Exception {
     fake.idToken = fake.signed(good().claim("groups", null).build());
     fake.withoutUserInfo = status;
 
     RefusedException refused = catchThrowableOfType(RefusedException.class, this::exchange);
 
     assertThat(refused.refusal()).isEqualTo(SignInRefusal.AWAY);
-    assertThat(refused.detail()).contains("/userinfo does not answer", "status " + status);
+    assertThat(refused.detail()).contains("/userinfo is unavailable", "status " + status);
   }
 
   @Test
-  void aProviderThatCannotTakeTheCodeNowIsAwayToo() {
+  void aTokenEndpointServerErrorMeansUnavailable() {
     fake.status = 503;
 
     assertThat(catchThrowableOfType(RefusedException.class, this::exchange).refusal())
@@ -304,7 +304,7 @@ final class CodeExchangeTest {
 
   /** As Entra ID marks it, in both ways. */
   @Test
-  void whoIsInMoreGroupsThanAreToldHasNotLostTheirRights() throws Exception {
+  void aGroupOverageDoesNotRevokePermissions() throws Exception {
     for (var marked :
         Map.of("_claim_names", Map.of("groups", "src1"), "hasgroups", true).entrySet()) {
       fake.idToken =

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** People of a company, whose Keycloak lets them in and out, in Chromium. */
+/** Tests OIDC sign-in and sign-out with Keycloak in Chromium. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
@@ -78,7 +78,7 @@ final class OidcIT {
   }
 
   @Test
-  void whoIsInAGroupGetsItsRolesAndNoMore() throws Exception {
+  void aUserGetsExactlyTheRolesOfTheirGroups() throws Exception {
     signIn("vera", "/incidents");
 
     JsonNode me = me();
@@ -100,11 +100,12 @@ final class OidcIT {
   }
 
   @Test
-  void whoIsInNoGroupThatCountsIsToldSoAndRemembered() throws Exception {
+  void aUserWithoutAMappedGroupIsRejectedAndAudited() throws Exception {
     begin("nora", "/");
 
-    assertThat(page.locator("#refusal")).containsText("none of your groups has a right here");
-    assertThat(page.locator("#refusal")).containsText("Ask admin to put you into one that has");
+    assertThat(page.locator("#refusal")).containsText("None of your groups has access");
+    assertThat(page.locator("#refusal"))
+        .containsText("Ask admin to add you to a group with access");
     assertThat(page.locator("#refusal"))
         .containsText(
             "on-call (operator), orders-team (viewer, operator:orders), viewers (viewer)");
@@ -112,7 +113,7 @@ final class OidcIT {
     assertThat(page.request().get("/api/v1/me").status()).isEqualTo(401);
     remembered(
         "access.provider.refused",
-        "None of the 1 groups has a right here",
+        "None of the 1 groups is mapped to a role",
         "\"name\":\"nora~company\"");
     page.locator("#provider").click();
     // Another one can take their place.
@@ -121,17 +122,18 @@ final class OidcIT {
 
   /** Names are for whom the provider vouched for. */
   @Test
-  void aStrangerWhoOpensThatPageLearnsNoNames() {
+  void theErrorPageHidesNamesFromAnonymousVisitors() {
     for (String known : List.of("", "&known=", "&known=QUJD", "&known=%00")) {
       page.navigate("/login.xhtml?refused=no-role" + known);
 
-      assertThat(page.locator("#refusal")).containsText("Ask an administrator to put you into one");
+      assertThat(page.locator("#refusal"))
+          .containsText("Ask an administrator to add you to a group");
       assertThat(page.locator("#refusal")).not().containsText("on-call");
     }
   }
 
   @Test
-  void whoSignsOutIsOutThereToo() throws Exception {
+  void signOutAlsoEndsTheProviderSession() throws Exception {
     signIn("vera", "/account");
     String token = cookie("failover_token");
     int sessions = company.keycloak().sessions("vera");
@@ -146,7 +148,7 @@ final class OidcIT {
   }
 
   @Test
-  void whoIsSignedOutByTheProviderIsCutOffAtOnce() throws Exception {
+  void aProviderLogoutEndsTheSessionImmediately() throws Exception {
     List<WebSocket> sockets = new CopyOnWriteArrayList<>();
     CompletableFuture<Boolean> closed = new CompletableFuture<>();
     page.onWebSocket(socket -> {
@@ -183,18 +185,18 @@ final class OidcIT {
   }
 
   @Test
-  void whatWasNotBegunHereIsRefused() throws Exception {
+  void aCallbackFromAnotherBrowserIsRejected() throws Exception {
     page.navigate("/oidc/callback?code=stolen&state=guessed");
-    assertThat(page.locator("#refusal")).containsText("not begun in this browser");
+    assertThat(page.locator("#refusal")).containsText("started in another browser");
 
     depart("/");
     page.navigate("/oidc/callback?code=stolen&state=guessed");
-    assertThat(page.locator("#refusal")).containsText("not begun in this browser");
+    assertThat(page.locator("#refusal")).containsText("started in another browser");
     assertThat(cookies()).noneMatch(cookie -> cookie.name.equals("failover_token"));
     remembered(
         "access.provider.refused",
-        "No sign-in was begun in this browser",
-        "The state is not that of this browser");
+        "No sign-in was started in this browser",
+        "The state parameter does not match");
   }
 
   @Test
@@ -203,13 +205,13 @@ final class OidcIT {
     page.navigate(to);
     fillIn("vera");
 
-    assertThat(page.locator("#refusal")).containsText("cannot be trusted");
+    assertThat(page.locator("#refusal")).containsText("could not be verified");
     assertThat(cookies()).noneMatch(cookie -> cookie.name.equals("failover_token"));
     remembered("access.provider.refused", "nonce");
   }
 
   @Test
-  void aCodeCountsOnceEvenForWhoHasStolenAllOfIt() throws Exception {
+  void anAuthorizationCodeCannotBeReused() throws Exception {
     List<String> back = new CopyOnWriteArrayList<>();
     page.onRequest(request -> {
       if (request.url().contains("/oidc/callback?")) {
@@ -226,11 +228,13 @@ final class OidcIT {
     assertThat(replayed.headers().firstValue("Location").orElse("")).contains("refused=denied");
     assertThat(replayed.headers().allValues("Set-Cookie").toString())
         .doesNotContain("failover_token");
-    remembered("access.provider.refused", "The provider does not take the code: invalid_grant");
+    remembered(
+        "access.provider.refused",
+        "The identity provider rejected the authorization code: invalid_grant");
   }
 
   @Test
-  void nobodyElseEndsSessions() throws Exception {
+  void anInvalidLogoutTokenEndsNoSession() throws Exception {
     signIn("vera", "/account");
     String claims =
         "{\"iss\":\"%s\",\"aud\":\"failover-dashboard\",\"iat\":4102444800,\"jti\":\"1\",\"sub\":\"x\","
@@ -242,26 +246,26 @@ final class OidcIT {
     }
     assertThat(backChannel("nonsense")).isEqualTo(400);
     assertThat(me().path("name").asText()).isEqualTo("vera~company");
-    remembered("access.provider.refused", "A logout token that does not count");
+    remembered("access.provider.refused", "Received an invalid logout token");
   }
 
   @Test
-  void peopleOfTheDirectorySignInByTheForm() throws Exception {
+  void ldapUsersSignInWithTheForm() throws Exception {
     page.navigate("/account");
     enter("lena", "wrong");
-    assertThat(page.locator("main")).containsText("Name and password do not match");
+    assertThat(page.locator("main")).containsText("Incorrect username or password");
     enter("lars", CompanyDirectory.PASSWORD);
-    assertThat(page.locator("#refusal")).containsText("Groups with a right: ldap-dba (operator).");
+    assertThat(page.locator("#refusal")).containsText("Groups with access: ldap-dba (operator).");
     enter("lena", CompanyDirectory.PASSWORD);
     page.waitForURL("**/account");
 
     assertThat(me().path("name").asText()).isEqualTo("lena~directory");
     assertThat(me().path("grants").toString()).isEqualTo("[\"operator\"]");
-    assertThat(page.locator("main")).containsText("You come from ldap://localhost");
+    assertThat(page.locator("main")).containsText("Your account is managed by ldap://localhost");
   }
 
   @Test
-  void whoHasTheNameOfSomebodyHereIsSomebodyElse() throws Exception {
+  void anOidcUserIsDistinctFromALocalUserOfTheSameName() throws Exception {
     page.navigate("/account");
     enter("admin", CompanyDirectory.PASSWORD);
     page.waitForURL("**/account");
@@ -272,7 +276,7 @@ final class OidcIT {
 
   @Test
   @Order(Integer.MAX_VALUE - 1)
-  void whoLostEveryGroupIsOutWithTheNextSignIn() throws Exception {
+  void aUserRemovedFromAllGroupsLosesAccessAtTheNextSignIn() throws Exception {
     signIn("vera", "/account");
     String token = cookie("failover_token");
     company.keycloak().leaveGroup("vera", "viewers");
@@ -281,19 +285,19 @@ final class OidcIT {
 
     page.navigate("/oidc/sign-in");
 
-    assertThat(page.locator("#refusal")).containsText("none of your groups has a right here");
+    assertThat(page.locator("#refusal")).containsText("None of your groups has access");
     assertThat(asked(token)).isEqualTo(401);
   }
 
   @Test
   @Order(Integer.MAX_VALUE)
-  void whileTheProviderIsAwayAPageSaysSoAndPasswordsStillCount() throws Exception {
+  void aProviderOutageIsReportedAndPasswordsStillWork() throws Exception {
     String state = depart("/").replaceFirst(".*[?&]state=([^&]*).*", "$1");
     company.keycloak().close();
 
     page.navigate("/oidc/callback?code=any&state=" + state + "&iss=" + company.keycloak().issuer());
 
-    assertThat(page.locator("#refusal")).containsText("The provider does not answer");
+    assertThat(page.locator("#refusal")).containsText("The identity provider is unavailable");
     enter("admin", company.program().adminPassword());
     assertThat(page.locator("body.loaded")).isVisible();
 
@@ -318,7 +322,7 @@ final class OidcIT {
   }
 
   private void enter(String user, String password) {
-    page.getByLabel("Name").fill(user);
+    page.getByLabel("Username").fill(user);
     page.getByLabel("Password").fill(password);
     page.locator("button[type=submit]").click();
   }

@@ -45,19 +45,19 @@ final class SettingsReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "FAILOVER_OIDC_ISSUER||FAILOVER_OIDC_ISSUER is missing, while FAILOVER_OIDC_CLIENT_ID is",
-        "FAILOVER_OIDC_ISSUER|http://sso.example.com|is no https:// address",
-        "FAILOVER_OIDC_ISSUER|company|FAILOVER_OIDC_ISSUER \"company\" is no https:// address",
-        "FAILOVER_OIDC_CLIENT_ID||FAILOVER_OIDC_CLIENT_ID is missing: name the client",
-        "FAILOVER_OIDC_ROLES||FAILOVER_OIDC_ROLES is missing: say which groups",
-        "FAILOVER_OIDC_ROLES|dba=boss|FAILOVER_OIDC_ROLES \"boss\" of group dba is no role",
-        "FAILOVER_OIDC_SESSION|PT24H|FAILOVER_OIDC_SESSION \"PT24H\" is no time from PT5M",
-        "FAILOVER_OIDC_SESSION|8 hours|is no time from PT5M",
+        "FAILOVER_OIDC_ISSUER||FAILOVER_OIDC_ISSUER is missing, but FAILOVER_OIDC_CLIENT_ID is",
+        "FAILOVER_OIDC_ISSUER|http://sso.example.com|is not an https:// URL",
+        "FAILOVER_OIDC_ISSUER|company|FAILOVER_OIDC_ISSUER \"company\" is not an https:// URL",
+        "FAILOVER_OIDC_CLIENT_ID||FAILOVER_OIDC_CLIENT_ID is missing: set it to the client ID",
+        "FAILOVER_OIDC_ROLES||FAILOVER_OIDC_ROLES is missing: map groups",
+        "FAILOVER_OIDC_ROLES|dba=boss|FAILOVER_OIDC_ROLES \"boss\" of group dba is not a valid role",
+        "FAILOVER_OIDC_SESSION|PT24H|FAILOVER_OIDC_SESSION \"PT24H\" must be a duration from PT5M",
+        "FAILOVER_OIDC_SESSION|8 hours|must be a duration from PT5M",
         "FAILOVER_OIDC_LABEL|Our Company|FAILOVER_OIDC_LABEL \"Our Company\" must be lower-case",
         "FAILOVER_PUBLIC_URL|failover.example.com|FAILOVER_PUBLIC_URL \"failover.example.com\" is no",
         "FAILOVER_SECRET_KEY||FAILOVER_SECRET_KEY is missing",
       })
-  void whatIsWrongIsNamedWithWhatToDo(String name, String value, String told) {
+  void anInvalidSettingIsReportedWithAdvice(String name, String value, String told) {
     given.remove(name);
     if (value != null) {
       given.put(name, value);
@@ -68,7 +68,7 @@ final class SettingsReaderTest {
   }
 
   @Test
-  void allThatIsWrongIsToldAtOnce() {
+  void allErrorsAreReportedTogether() {
     given.remove("FAILOVER_OIDC_CLIENT_ID");
     given.put("FAILOVER_OIDC_ROLES", "dba");
 

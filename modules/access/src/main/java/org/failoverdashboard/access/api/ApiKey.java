@@ -6,12 +6,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which a program signs in, as far as it is shown.
+ * An API key as shown to users, without its secret.
  *
- * @param prefix the beginning of the secret, by which people tell keys apart
- * @param createdBy name of whoever made it
- * @param expiresAt {@link #NEVER} for a screen on the wall
- * @param usedAt when last, to the minute; null before
+ * @param prefix the start of the secret, used to tell keys apart
+ * @param createdBy the user or key that created it
+ * @param expiresAt {@link #NEVER} for a wall display
+ * @param usedAt the last use, to the minute; null if never used
  */
 public record ApiKey(
     UUID id,
@@ -22,7 +22,7 @@ public record ApiKey(
     String createdBy,
     Instant expiresAt,
     @Nullable Instant usedAt) {
-  /** The end of a key that has none. Whoever has one may see only. */
+  /** The expiry of a key that never expires. Such a key is read-only. */
   public static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
   public ApiKey {

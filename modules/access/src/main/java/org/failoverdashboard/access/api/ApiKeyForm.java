@@ -4,12 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as somebody wants it.
+ * A request to create an API key.
  *
- * @param name what it is for: {@code deploy-pipeline}
+ * @param name its purpose, such as {@code deploy-pipeline}
  * @param grants {@code viewer}, {@code operator:orders}, ...
  * @param expiresInDays 1 to 366; null for 90
- * @param screen true: for a screen on the wall, which may see only and never has to sign in again
+ * @param screen true for a wall display key, which is read-only and never expires
  */
 public record ApiKeyForm(
     @Nullable String name,

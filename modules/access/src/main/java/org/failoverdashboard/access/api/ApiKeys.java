@@ -8,14 +8,15 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
 
 /**
- * Makes and ends keys of programs. Every change is an event, counts at once here and within two
- * seconds at the other instances; fails when the control database cannot be asked.
+ * Creates, rotates and revokes API keys. Each change is recorded as an event and applies
+ * immediately on this instance, and within two seconds on the others. Changes require the control
+ * database.
  */
 public interface ApiKeys {
-  /** How long the old secret may go on after a new one was made. */
+  /** The longest time that an old secret may stay valid after a rotation. */
   Duration LONGEST_OVERLAP = Duration.ofDays(1);
 
-  /** By name. */
+  /** Returns all keys, sorted by name. */
   List<ApiKey> all();
 
   /**
@@ -24,10 +25,10 @@ public interface ApiKeys {
   NewApiKey create(ApiKeyForm form, Actor by);
 
   /**
-   * Makes another secret for the same key.
+   * Generates a new secret for a key.
    *
-   * @param overlap how long the present one still counts, up to {@link #LONGEST_OVERLAP}
-   * @throws NotInInventoryException when there is no such key
+   * @param overlap how long the current secret stays valid, up to {@link #LONGEST_OVERLAP}
+   * @throws NotInInventoryException if the key does not exist
    */
   NewApiKey rotate(UUID id, Duration overlap, Actor by);
 

@@ -1,7 +1,7 @@
 package org.failoverdashboard.access.api;
 
 /**
- * From where somebody uses a session, as far as requests tell.
+ * The IP address and browser from which a session is used.
  *
  * @param browser a short name, such as {@code Firefox on Linux}
  */

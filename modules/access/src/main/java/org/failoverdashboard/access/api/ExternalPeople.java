@@ -2,33 +2,36 @@ package org.failoverdashboard.access.api;
 
 import org.failoverdashboard.regions.api.ControlDatabaseException;
 
-/** Lets in people whom another program vouches for. They are known by issuer and subject. */
+/**
+ * Registers users authenticated by an identity provider (OIDC or LDAP). Issuer and subject identify
+ * a user.
+ */
 public interface ExternalPeople {
   /**
-   * Remembers them with the rights that they have now; other sessions of theirs have them as well,
-   * within two seconds at every instance. The name stays what it was at the first time.
+   * Creates or updates the user. The new permissions apply to all of the user's sessions within two
+   * seconds. The name never changes after the first sign-in.
    *
-   * @throws ControlDatabaseException while it cannot be asked
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   SignIn arrived(ExternalPerson who);
 
   /**
-   * Somebody who has no right any more came, or was looked for: all their sessions end. Nothing
-   * happens when they are not known.
+   * Removes all permissions of a user and ends all their sessions. Does nothing for an unknown
+   * user.
    *
-   * @throws ControlDatabaseException while it cannot be asked
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   void lostAllRights(String issuer, String subject);
 
-  /** What became of somebody whom another program vouches for. */
+  /** The result of registering an external user. */
   public sealed interface SignIn {
-    /** They may come in. */
+    /** The user may sign in. */
     record Welcome(Identity who) implements SignIn {}
 
-    /** Somebody here decided that they may not. */
+    /** An administrator has disabled the account. */
     record Disabled(String name) implements SignIn {}
 
-    /** Somebody else of that name came before: nobody inherits another one's history. */
+    /** Another account has this name. Reusing it would merge the audit trails of two users. */
     record NameTaken(String name) implements SignIn {}
   }
 }

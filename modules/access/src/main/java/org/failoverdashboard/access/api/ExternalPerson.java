@@ -4,14 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody whom another program vouches for: an OpenID provider, or a directory.
+ * A user authenticated by an OpenID provider or an LDAP directory.
  *
- * @param issuer which one; its address
- * @param subject who that is to the issuer; never changes
- * @param formerSubject what earlier releases knew a directory's people by; null for nothing else
- * @param name what they are called here, in the history too: never a name that somebody with a
- *     password can have
- * @param grants what they may do now; not empty
+ * @param issuer the identity provider's address
+ * @param subject the user's permanent id at the issuer
+ * @param formerSubject the id that earlier releases stored for an LDAP user; otherwise null
+ * @param name the username; never one that a local user can have
+ * @param grants the current permissions; not empty
  */
 public record ExternalPerson(
     String issuer,
@@ -23,7 +22,7 @@ public record ExternalPerson(
     grants = List.copyOf(grants);
   }
 
-  /** Somebody who was never known by anything else. */
+  /** Creates a user without a former subject. */
   public ExternalPerson(String issuer, String subject, String name, List<Grant> grants) {
     this(issuer, subject, null, name, grants);
   }

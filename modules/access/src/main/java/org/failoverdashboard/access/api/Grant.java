@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A role, and where it counts.
+ * A role granted on one cluster or on the whole installation.
  *
- * @param cluster its name; null for the whole installation
+ * @param cluster the cluster name; null for the whole installation
  */
 public record Grant(Role role, @Nullable String cluster) {
   private static final Pattern CLUSTER = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -35,17 +35,20 @@ public record Grant(Role role, @Nullable String cluster) {
     return cluster == null ? role.word() : role.word() + ":" + cluster;
   }
 
-  /** Whether it counts there; what concerns no single cluster wants a grant for all. */
+  /**
+   * Returns whether this grant covers the cluster. A null cluster requires an installation-wide
+   * grant.
+   */
   boolean countsOn(@Nullable String where) {
     return cluster == null || cluster.equals(where);
   }
 
-  /** As rights are stored: {@code viewer operator:orders}. */
+  /** Formats grants for storage: {@code viewer operator:orders}. */
   public static String formatAll(List<Grant> grants) {
     return grants.stream().map(Grant::format).collect(Collectors.joining(" "));
   }
 
-  /** What no version of this program knows is no right. */
+  /** Parses stored grants and ignores unknown ones. */
   public static List<Grant> parseAll(String text) {
     return Stream.of(text.split(" ", -1)).flatMap(each -> parse(each).stream()).toList();
   }

@@ -3,37 +3,34 @@ package org.failoverdashboard.access.api;
 import java.util.Optional;
 
 /**
- * Who somebody is, and what they may do now; answered from memory, so that it goes on while the
- * control database is away.
+ * Resolves credentials to identities with their current permissions. It works from memory, so
+ * authentication continues while the control database is unavailable.
  */
 public interface Identities {
-  /** Takes as long for a name that nobody has as for a wrong password. */
+  /** Checks a password. An unknown name takes as long as a wrong password. */
   Optional<Identity> byPassword(String name, String password);
 
-  /** Whether somebody of that name is known by a password here. */
+  /** Returns whether a local user has this name. */
   boolean hasPassword(String name);
 
-  /**
-   * Whether that one's password was given by somebody else so long ago that it counts no more: only
-   * another one lets them in.
-   */
+  /** Returns whether the user's temporary password has expired. */
   boolean expired(Identity who);
 
-  /** Whose key that is; empty when it is nobody's, expired or revoked. */
+  /** Returns the identity of an API key, or empty if the key is unknown, expired or revoked. */
   Optional<Identity> byKey(String secret);
 
   /**
-   * Whom a token names, with the rights of now; empty when they may not sign in any more, or were
-   * signed out since.
+   * Returns a token's user with current permissions, or empty if the user has since been disabled,
+   * deleted or signed out.
    */
   Optional<Identity> current(String name, long stamp);
 
   /**
-   * That identity with the rights of now; empty when they may not sign in any more, were signed
-   * out, or what they proved it with counts no more.
+   * Returns the identity with current permissions, or empty if its account, session or key is no
+   * longer valid.
    */
   Optional<Identity> still(Identity who);
 
-  /** Remembers that somebody came by the sign-in page; nothing fails when that cannot be kept. */
+  /** Records the time of a sign-in. A storage failure is ignored. */
   void signedIn(String name);
 }

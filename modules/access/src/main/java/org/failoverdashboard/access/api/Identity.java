@@ -10,14 +10,14 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody, or some program, who proved who they are, with what they may do now.
+ * An authenticated user or API key with its current permissions.
  *
  * @param kind {@code person} or {@code key}
- * @param mustChangePassword until then nothing else is allowed
- * @param stamp of a person another one whenever all their tokens end; of a key another one for each
- *     of its secrets
- * @param until from then on they have to prove it anew; null where no time is set
- * @param session by which they proved it; null for a password or a key
+ * @param mustChangePassword if true, only the user's own account is accessible
+ * @param stamp the credential version; changes when all tokens of a user are revoked, and differs
+ *     for each secret of a key
+ * @param until when the credential expires; null if it does not
+ * @param session the session id; null for a password or an API key
  */
 public record Identity(
     String kind,
@@ -43,17 +43,17 @@ public record Identity(
     return new Identity(KEY, name, grants, false, stamp, until, null);
   }
 
-  /** This identity as a session proves it: no longer than that lasts. */
+  /** Returns this identity bound to a session and its expiry. */
   public Identity by(Session by) {
     return new Identity(kind, name, grants, mustChangePassword, stamp, by.ends(), by.id());
   }
 
-  /** Whether what proved it has come to its end. */
+  /** Returns whether the credential has expired. */
   public boolean over(Instant now) {
     return until != null && !now.isBefore(until);
   }
 
-  /** A key that may see only, and by which a browser signs in for good. */
+  /** Returns whether this is a wall display key, which is read-only and never expires. */
   public boolean isScreen() {
     return kind.equals(KEY) && ApiKey.NEVER.equals(until);
   }
@@ -62,9 +62,7 @@ public record Identity(
     return kind.equals(PERSON);
   }
 
-  /**
-   * What the container calls it: no name of a person has a colon, so the two are never mixed up.
-   */
+  /** Returns the principal name. Usernames contain no colon, so users and keys cannot collide. */
   public String principal() {
     return isPerson() ? name : KEY + ":" + name;
   }
@@ -73,7 +71,7 @@ public record Identity(
     return new Actor(kind, name);
   }
 
-  /** The clusters on which they hold any of these roles. */
+  /** Returns the clusters on which this identity holds any of the roles. */
   public Visible seesBy(Set<Role> roles) {
     return holdsAny(roles, null)
         ? Visible.EVERYTHING
@@ -85,7 +83,7 @@ public record Identity(
   }
 
   /**
-   * @param cluster which one it is about; null for what concerns the whole installation
+   * @param cluster null for an installation-wide operation
    */
   public boolean holdsAny(Set<Role> roles, @Nullable String cluster) {
     return grants.stream()

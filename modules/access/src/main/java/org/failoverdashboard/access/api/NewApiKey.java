@@ -1,9 +1,9 @@
 package org.failoverdashboard.access.api;
 
 /**
- * A key that was made just now.
+ * A newly created or rotated API key with its secret.
  *
- * @param secret what the program sends; never to be had again
+ * @param secret the bearer credential; it cannot be retrieved later
  */
 public record NewApiKey(ApiKey key, String secret) {
   /** Without the secret. */

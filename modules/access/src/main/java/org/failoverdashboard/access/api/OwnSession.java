@@ -5,14 +5,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that goes on, as its owner sees it.
+ * An active session as shown to its user. Fields that an earlier release did not record are null.
  *
- * @param begunAt null where that was not kept yet when it began
- * @param usedAt when last, to ten minutes: known of each renewal, and of open WebSockets
- * @param endsAt at the latest
- * @param address from where it was renewed last; null where that was not kept yet
- * @param browser a short name of what renewed it last; null where that was not kept yet
- * @param current whether it is the one by which its owner asks
+ * @param usedAt the last renewal or open WebSocket, accurate to ten minutes
+ * @param endsAt the latest possible expiry
+ * @param address the IP address of the last renewal
+ * @param browser the browser of the last renewal
+ * @param current whether the request was made with this session
  */
 public record OwnSession(
     UUID id,

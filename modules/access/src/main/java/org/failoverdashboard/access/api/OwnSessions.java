@@ -6,22 +6,22 @@ import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
-/** What people see and do of their own sessions. */
+/** Lets users list and revoke their own sessions. */
 public interface OwnSessions {
   /**
-   * Those that go on, the newest first.
+   * Returns active sessions, newest first.
    *
-   * @param before only such as began before that one; null from the newest
-   * @param most so many at most
-   * @throws ControlDatabaseException while it cannot be asked
+   * @param before return only sessions older than this one; null for the first page
+   * @param most the maximum number to return
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   List<OwnSession> of(Identity who, @Nullable UUID before, int most);
 
   /**
-   * At once here, within two seconds at the other instances. An event.
+   * Revokes a session and records an event. Other instances apply it within two seconds.
    *
-   * @throws NotInInventoryException when they have none of that id that goes on
-   * @throws ControlDatabaseException while it cannot be asked
+   * @throws NotInInventoryException if the user has no active session with this id
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   void end(Identity who, UUID session);
 }

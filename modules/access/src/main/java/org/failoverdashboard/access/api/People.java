@@ -7,11 +7,11 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.failoverdashboard.regions.api.events.Actor;
 
 /**
- * Reads and changes who may sign in. Every change is an event, and known to every instance within a
- * few seconds; fails when the control database cannot be asked.
+ * Manages user accounts. Each change is recorded as an event and reaches all instances within a few
+ * seconds. Changes require the control database.
  */
 public interface People {
-  /** By name. */
+  /** Returns all users, sorted by name. */
   List<Person> all();
 
   Optional<Person> find(String name);
@@ -22,33 +22,33 @@ public interface People {
   void create(PersonForm form, Actor by);
 
   /**
-   * Whoever it is about is signed out everywhere when rights, password or state change.
+   * Updates a user and ends all their sessions.
    *
-   * @throws InvalidInputException also when nobody would be left who may change it back
-   * @throws NotInInventoryException when there is nobody of that name
+   * @throws InvalidInputException if a field is invalid, or no administrator would remain
+   * @throws NotInInventoryException if the user does not exist
    */
   void change(String name, PersonForm form, Actor by);
 
   /**
-   * @throws InvalidInputException when nobody would be left who may change access
-   * @throws NotInInventoryException when there is nobody of that name
+   * @throws InvalidInputException if no administrator would remain
+   * @throws NotInInventoryException if the user does not exist
    */
   void delete(String name, Actor by);
 
   /**
-   * All tokens of that person end.
+   * Revokes all tokens of a user.
    *
-   * @throws InvalidInputException for whoever stands in the configuration: another password there
-   *     ends theirs
-   * @throws NotInInventoryException when there is nobody of that name
+   * @throws InvalidInputException for the configured administrator, whose tokens end when the
+   *     configured password changes
+   * @throws NotInInventoryException if the user does not exist
    */
   void signOutEverywhere(String name, Actor by);
 
   /**
-   * Somebody changes their own password, and is signed out everywhere. Whoever asks has counted the
-   * old one as an attempt to sign in.
+   * Changes a user's own password and ends all their sessions. The caller must have counted the old
+   * password as a sign-in attempt.
    *
-   * @throws InvalidInputException when the old one is wrong or the new one too weak
+   * @throws InvalidInputException if the old password is wrong or the new one is too weak
    */
   void changeOwnPassword(String name, String old, String wanted);
 }

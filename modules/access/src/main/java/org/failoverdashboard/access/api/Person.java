@@ -5,16 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who may sign in.
+ * A user account, without its password.
  *
- * @param mustChange the password was given by somebody else
- * @param disabled cannot sign in, and is signed out
- * @param configured the password stands in the configuration and is changed there
- * @param provider address of who vouches for them; null for somebody with a password
- * @param passwordEndsAt until when a password counts that somebody else gave; null where it does
- *     not expire
- * @param createdAt null of the configured one
- * @param signedInAt when last by the sign-in page; null before
+ * @param mustChange whether the password is temporary
+ * @param disabled whether sign-in is blocked
+ * @param configured whether the password is set in the configuration
+ * @param provider the identity provider's address; null for a local user
+ * @param passwordEndsAt when a temporary password expires; null if it does not
+ * @param createdAt null for the configured administrator
+ * @param signedInAt the last sign-in on the sign-in page; null if none
  */
 public record Person(
     String name,

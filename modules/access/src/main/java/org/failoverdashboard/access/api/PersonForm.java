@@ -4,13 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A person as somebody declares them.
+ * A request to create or update a user.
  *
- * @param name of a new one; never changes
- * @param password of a new one, or instead of the present one; to be changed at the first sign-in.
- *     Null keeps the present one
- * @param grants {@code viewer}, {@code operator:orders}, ...; null keeps what there is
- * @param disabled null for no
+ * @param name the name of a new user; cannot be changed
+ * @param password a temporary password; null keeps the current one
+ * @param grants {@code viewer}, {@code operator:orders}, ...; null keeps the current ones
+ * @param disabled null keeps the current state
  */
 public record PersonForm(
     @Nullable String name,

@@ -3,15 +3,15 @@ package org.failoverdashboard.access.api;
 import java.util.Base64;
 import org.failoverdashboard.regions.api.secrets.Sha256;
 
-/** What became of a refresh token. */
+/** The result of presenting a refresh token. */
 public sealed interface Renewal {
   /**
-   * The session goes on.
+   * The session was renewed.
    *
-   * @param refreshToken the next one
+   * @param refreshToken the next refresh token
    */
   record Renewed(Session session, String refreshToken) implements Renewal {
-    /** By which others know the token without having it. */
+    /** Returns a hash that identifies the token without revealing it. */
     public String digest() {
       return Renewal.digest(refreshToken);
     }
@@ -23,10 +23,10 @@ public sealed interface Renewal {
     }
   }
 
-  /** Not one of ours, used before, or its session is over. */
+  /** The token is invalid or already used, or its session has ended. */
   record Refused() implements Renewal {}
 
-  /** The control database cannot say. */
+  /** The control database is unavailable. */
   record Away() implements Renewal {}
 
   /**

@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What somebody is trusted with, on the whole installation or on one cluster. */
+/** A set of permissions that can be granted on the whole installation or on one cluster. */
 public enum Role {
-  /** Sees everything that is watched. */
+  /** Can view monitored clusters. */
   VIEWER,
-  /** Also acts: switchover, failover, drill, pause, maintenance, simulation. */
+  /** Can also run operations: switchover, failover, drill, pause, maintenance, simulation. */
   OPERATOR,
-  /** Also changes the inventory and who may do what. */
+  /** Can also change the inventory and manage access. */
   ADMIN,
-  /** Sees everything, also who may do what; acts on nothing. */
+  /** Can view everything, including permissions and the audit log, but cannot change anything. */
   AUDITOR;
 
   public String word() {

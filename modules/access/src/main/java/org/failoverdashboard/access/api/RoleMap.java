@@ -10,11 +10,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which groups of another program have which rights here: {@code dba=admin; on-call=operator;
- * orders-team=viewer operator:orders}. Groups are compared as they are written, letter by letter.
+ * Maps identity provider groups to roles: {@code dba=admin; on-call=operator; orders-team=viewer
+ * operator:orders}. Group names are case-sensitive.
  */
 public record RoleMap(Map<String, List<Grant>> byGroup) {
-  /** What is wrong with a mapping, in words for whoever wrote it. */
+  /** Thrown when a role mapping cannot be parsed. */
   public static final class BadRoleMapException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -64,15 +64,15 @@ public record RoleMap(Map<String, List<Grant>> byGroup) {
                           + right
                           + "\" of group "
                           + group
-                          + " is no role: write viewer, operator, admin or auditor, for one"
-                          + " cluster followed by its name: operator:orders")));
+                          + " is not a valid role. Use viewer, operator, admin or"
+                          + " auditor, optionally with a cluster name: operator:orders")));
     }
     if (byGroup.putIfAbsent(group, List.copyOf(grants)) != null) {
       throw new BadRoleMapException("group " + group + " is named twice");
     }
   }
 
-  /** What somebody in these groups may do; empty for nothing. */
+  /** Returns the combined grants of these groups. */
   public List<Grant> grants(Collection<String> groups) {
     return groups.stream()
         .flatMap(group -> byGroup.getOrDefault(group, List.of()).stream())
@@ -80,10 +80,7 @@ public record RoleMap(Map<String, List<Grant>> byGroup) {
         .toList();
   }
 
-  /**
-   * A copy with the names of groups spelled another way, for whoever takes names for the same that
-   * are written differently.
-   */
+  /** Returns a copy with normalized group names. Groups that become equal are merged. */
   public RoleMap spelled(UnaryOperator<String> spelling) {
     Map<String, List<Grant>> spelled = new LinkedHashMap<>();
     byGroup.forEach((group, grants) ->
@@ -94,7 +91,7 @@ public record RoleMap(Map<String, List<Grant>> byGroup) {
     return new RoleMap(spelled);
   }
 
-  /** How it is written. */
+  /** Returns the mapping in configuration syntax. */
   @Override
   public String toString() {
     return byGroup.entrySet().stream().map(RoleMap::written).collect(Collectors.joining("; "));

@@ -4,9 +4,9 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * What begins when somebody signs in with a browser, and is renewed until it ends.
+ * A user's browser session, from sign-in to expiry.
  *
- * @param stamp of the person when it began; with another one it is over
- * @param ends at the latest
+ * @param stamp the user's credential version at sign-in; the session ends when that changes
+ * @param ends the latest possible expiry
  */
 public record Session(UUID id, String person, long stamp, Instant ends) {}

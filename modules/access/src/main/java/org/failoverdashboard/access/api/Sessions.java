@@ -9,70 +9,71 @@ import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of people. Each is renewed by a refresh token, which is good once: whoever shows it
- * is given the next one. When one comes again later, somebody else has it, and the session ends.
+ * Starts, renews and revokes user sessions. Each renewal exchanges a single-use refresh token for
+ * the next one. Later reuse of a token indicates theft and ends the session.
  */
 public interface Sessions {
-  /** No session lasts longer. */
+  /** The maximum session lifetime. */
   Duration LIFE = Duration.ofHours(12);
 
-  /** Requests that a browser sends at the same time show the same token: they get the same next. */
+  /**
+   * Concurrent browser requests carry the same token. Within this period they get the same
+   * successor.
+   */
   Duration GRACE = Duration.ofSeconds(30);
 
   /**
-   * Begins one. While the control database is away it is not stored, and cannot be renewed once it
-   * is back.
+   * Starts a session. If the control database is unavailable, the session is not stored and cannot
+   * be renewed once the database is back.
    *
-   * @param person who has just shown a password
+   * @param person a user whose password has just been verified
    */
   Renewal.Renewed begin(Identity person, Client client);
 
   /**
-   * Begins one of somebody whom another program vouches for. It has to be stored, so that it can be
-   * ended from there.
+   * Starts a session for an external user. It must be stored so that the identity provider can end
+   * it.
    *
-   * @param life at most {@link #LIFE}: rights that were taken away there count here no longer
-   * @param origin null where nothing can be ended from
-   * @throws ControlDatabaseException while it cannot be asked
+   * @param life at most {@link #LIFE}; limits how long permissions removed at the provider stay in
+   *     effect
+   * @param origin null if the provider cannot end sessions
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   Renewal.Renewed beginVouched(
       Identity person, Duration life, @Nullable Origin origin, Client client);
 
   /**
-   * Ends what a provider says is over.
+   * Ends the sessions named in a provider's logout request.
    *
-   * @return whose sessions those were
-   * @throws ControlDatabaseException while it cannot be asked
+   * @return the names of the affected users
+   * @throws ControlDatabaseException if the control database is unavailable
    */
   List<String> endAsked(ProviderLogout logout);
 
-  /** What the provider gave when that session began; empty when it did not begin there. */
+  /** Returns the ID token of an OIDC session, or empty for other sessions. */
   Optional<String> idToken(UUID session);
 
   /**
-   * Refused as well when nobody used the session for too long.
+   * Renews a session. One that exceeded the idle timeout is refused.
    *
-   * @param refreshToken as it came; anything
+   * @param refreshToken untrusted input
    */
   Renewal renew(String refreshToken, Client client);
 
-  /**
-   * Somebody looks at pages that these sessions opened, without sending any request. Nothing fails
-   * when that cannot be kept.
-   */
+  /** Marks sessions with open pages as active. A storage failure is ignored. */
   void inUse(Set<UUID> sessions);
 
-  /** At once here, within two seconds at the other instances. */
+  /** Revokes a session: immediately on this instance, within two seconds on the others. */
   void end(UUID session);
 
-  /** Whether somebody ended it; from memory. */
+  /** Returns from memory whether the session was revoked. */
   boolean ended(UUID session);
 
   /**
-   * How a session began at an OpenID provider.
+   * The OpenID provider session behind a local session.
    *
-   * @param session what the provider calls it ({@code sid}); null where it has no name for it
-   * @param idToken to be shown to the provider when the person signs out
+   * @param session the provider's {@code sid}; null if it sends none
+   * @param idToken sent to the provider at sign-out
    */
   record Origin(String issuer, String subject, @Nullable String session, String idToken) {
     /** Without the token. */
@@ -83,15 +84,15 @@ public interface Sessions {
   }
 
   /**
-   * A provider says that a session of its own is over, or all of a person.
+   * A provider's request to end one session or all sessions of a user.
    *
-   * @param subject null where the session alone is named
-   * @param session what the provider calls it; null for all of the person
+   * @param subject null if only the session is named
+   * @param session the provider's {@code sid}; null for all of the user's sessions
    */
   record ProviderLogout(String issuer, @Nullable String subject, @Nullable String session) {
     public ProviderLogout {
       if (subject == null && session == null) {
-        throw new IllegalArgumentException("neither a person nor a session is named");
+        throw new IllegalArgumentException("A logout request must name a user or a session");
       }
     }
   }

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.UUID;
 
 /**
- * A key pair on the curve P-256 that signs access tokens.
+ * A P-256 key pair that signs access tokens.
  *
- * @param id what tokens call it ({@code kid})
- * @param signsFrom until a later one does
+ * @param id the {@code kid} of its tokens
+ * @param signsFrom when it becomes the signing key
  */
 public record TokenKey(UUID id, KeyPair pair, Instant signsFrom) {
   /** Without the private key. */

@@ -5,27 +5,27 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The keys of access tokens, the same at every instance; answered from memory. While none could be
- * read yet, or the program has no secret key, there is one of this instance alone.
+ * Provides, from memory, the token signing keys that all instances share. An instance uses a local
+ * key until it has read the shared keys, or if no secret key is configured.
  */
 public interface TokenKeys {
-  /** No access token is good for longer. */
+  /** The maximum lifetime of an access token. */
   Duration TOKEN_LIFE = Duration.ofMinutes(10);
 
-  /** By so much the clocks of two instances may differ. */
+  /** The tolerated clock difference between instances. */
   Duration CLOCK_SKEW = Duration.ofSeconds(30);
 
-  /** Signs now. */
+  /** Returns the current signing key. */
   TokenKey signer();
 
   /**
-   * Those whose tokens count: what signs now, what will sign soon, and what signed until the last
-   * of its tokens has ended.
+   * Returns the keys whose tokens are accepted: the current key, the next key, and earlier keys
+   * until their last token has expired.
    */
   List<TokenKey> counting();
 
   /**
-   * @param id as a token gives it; anything
+   * @param id the untrusted {@code kid} of a token
    */
   default Optional<TokenKey> counting(String id) {
     return counting().stream().filter(key -> key.id().toString().equals(id)).findFirst();

@@ -7,12 +7,10 @@ import java.util.UUID;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Which clusters somebody is shown. Whatever lists, pushes or finds something of a cluster asks
- * here.
+ * The set of clusters that a caller may see. All lists, searches and live updates filter by it.
  *
- * @param everything also what is of no single cluster; of somebody with a role on the whole
- *     installation
- * @param clusters their names, where it is not everything
+ * @param everything true for an installation-wide role, which also covers data of no single cluster
+ * @param clusters the cluster names, if {@code everything} is false
  */
 public record Visible(boolean everything, Set<String> clusters) {
   public static final Visible EVERYTHING = new Visible(true, Set.of());
@@ -29,7 +27,9 @@ public record Visible(boolean everything, Set<String> clusters) {
     return everything || clusters.contains(cluster);
   }
 
-  /** What happened to a cluster that is seen; what happened to none is told to who sees all. */
+  /**
+   * Returns whether the event is visible. Events without a cluster need an installation-wide role.
+   */
   public boolean sees(DomainEvent event) {
     return everything || event.cluster().filter(clusters::contains).isPresent();
   }
@@ -39,8 +39,8 @@ public record Visible(boolean everything, Set<String> clusters) {
   }
 
   /**
-   * What tells those who see this from those who see something else; empty for everything. Names of
-   * clusters cannot be read from it.
+   * Returns an opaque fingerprint of this set; empty for everything. It does not reveal cluster
+   * names.
    */
   public String mark() {
     if (everything) {

@@ -8,12 +8,12 @@ import org.failoverdashboard.access.api.Person;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A person as they are kept in memory.
+ * The in-memory form of a user account, including its password hash.
  *
- * @param hash of the password, with its algorithm and costs
- * @param configured its password stands in the configuration
- * @param passwordEndsAt until when a given password counts; null for one that does not expire
- * @param issuer who vouches for that one, who then has no password; null for somebody with one
+ * @param hash the password hash, with its algorithm and cost
+ * @param configured whether the password is set in the configuration
+ * @param passwordEndsAt when a temporary password expires; null if it does not
+ * @param issuer the identity provider; null for a local user
  */
 public record Account(
     String name,
@@ -32,7 +32,7 @@ public record Account(
     grants = List.copyOf(grants);
   }
 
-  /** Whether somebody gave the password so long ago that it counts no more. */
+  /** Returns whether the temporary password has expired. */
   public boolean expired(Instant now) {
     return passwordEndsAt != null && !now.isBefore(passwordEndsAt);
   }

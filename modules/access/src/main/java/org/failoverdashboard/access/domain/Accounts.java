@@ -13,8 +13,8 @@ import org.failoverdashboard.access.api.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everybody who may sign in. Where the configuration names a password for the administrator, that
- * one goes before any stored person of the same name, and is there without a control database.
+ * An immutable set of all user accounts. The configured administrator replaces a stored user of the
+ * same name and is available without the control database.
  */
 public record Accounts(Map<String, Account> byName) {
   public static final Accounts NOBODY = new Accounts(Map.of());
@@ -49,7 +49,7 @@ public record Accounts(Map<String, Account> byName) {
         .toList();
   }
 
-  /** Who signs in by a password and changes who may do what, as far as one may rely on them. */
+  /** Returns how reliably a local administrator can sign in. */
   public Admins admins(Instant now) {
     List<Account> admins =
         byName.values().stream()
@@ -64,7 +64,9 @@ public record Accounts(Map<String, Account> byName) {
         : Admins.GIVEN;
   }
 
-  /** Whether without that one nobody would be left on whom one may rely. */
+  /**
+   * Returns whether this user is the last local administrator with a password that does not expire.
+   */
   public boolean relyOn(String name, Instant now) {
     Accounts others =
         new Accounts(
@@ -74,16 +76,16 @@ public record Accounts(Map<String, Account> byName) {
     return admins(now) == Admins.LASTING && others.admins(now) != Admins.LASTING;
   }
 
-  /** How surely somebody can sign in by a password and change who may do what; the surest last. */
+  /** How reliably a local administrator can sign in, from least to most reliable. */
   public enum Admins {
-    /** Nobody can. */
+    /** No local administrator can sign in. */
     NONE,
-    /** Only by passwords that somebody gave, and that expire unless they are changed. */
+    /** All local administrators have temporary passwords. */
     GIVEN,
-    /** As long as one has such a password, time alone locks nobody out of the installation. */
+    /** At least one local administrator has a password that does not expire. */
     LASTING;
 
-    /** Whether a change that makes them so takes away what there was before. */
+    /** Returns whether this state is less reliable than the previous one. */
     public boolean lessThan(Admins before) {
       return compareTo(before) < 0;
     }

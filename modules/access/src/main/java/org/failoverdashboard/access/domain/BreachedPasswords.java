@@ -9,13 +9,12 @@ import java.util.Locale;
 import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /**
- * Passwords that were stolen elsewhere and that everybody tries: those of twelve characters and
- * more among the most frequent million of the ten million that Mark Burnett published (SecLists,
- * MIT licence), without regard to capitals.
+ * A case-insensitive blocklist of breached passwords. It holds those with at least twelve
+ * characters among the most frequent million of the ten million that Mark Burnett published
+ * (SecLists, MIT licence).
  *
- * <p>Of each only the first 48 bits of its SHA-256 are kept, in order: some 350 kB in memory, and
- * nobody reads other people's passwords here. One that is none of them is taken for one in a case
- * out of six thousand million.
+ * <p>Only the first 48 bits of each SHA-256 hash are kept, sorted. This takes about 350 kB and
+ * ships no readable password. The false positive rate is one in six billion.
  */
 final class BreachedPasswords {
   static final int FINGERPRINT_BYTES = 6;
@@ -33,7 +32,7 @@ final class BreachedPasswords {
     return KNOWN.length;
   }
 
-  /** What is kept of a password: never negative, so that order is that of the bytes. */
+  /** Returns the hash prefix. It is never negative, so numeric order equals byte order. */
   static long fingerprint(String password) {
     byte[] hash = Sha256.of(password.toLowerCase(Locale.ROOT));
     return ByteBuffer.wrap(hash).getLong() >>> UNUSED_BITS;
@@ -42,7 +41,7 @@ final class BreachedPasswords {
   private static long[] read() {
     try (InputStream in = BreachedPasswords.class.getResourceAsStream(FILE)) {
       if (in == null) {
-        throw new IllegalStateException(FILE + " is missing beside BreachedPasswords.");
+        throw new IllegalStateException(FILE + " is missing from the class path.");
       }
       byte[] bytes = in.readAllBytes();
       long[] known = new long[bytes.length / FINGERPRINT_BYTES];

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
-/** A length of time that the configuration may say, such as {@code PT2H} or {@code P7D}. */
+/** Parses and range-checks a duration setting such as {@code PT2H} or {@code P7D}. */
 record DurationSetting(String name, Duration usual, Duration shortest, Duration longest) {
   /**
-   * @param text as the configuration says it; empty for the usual one
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param text the configured value; empty for the default
+   * @throws IllegalArgumentException if the value is invalid
    */
   Duration read(Optional<String> text) {
     Optional<String> said = text.map(String::strip).filter(given -> !given.isEmpty());
@@ -22,10 +22,10 @@ record DurationSetting(String name, Duration usual, Duration shortest, Duration 
         return length;
       }
     } catch (DateTimeParseException nonsense) {
-      // Told below.
+      // Reported below.
     }
     throw new IllegalArgumentException(
-        "%s \"%s\" is no time from %s to %s: set it to one, such as %s, or leave it out"
+        "%s \"%s\" must be a duration from %s to %s. Correct it, or unset it to use %s"
             .formatted(name, said, shortest, longest, usual));
   }
 }

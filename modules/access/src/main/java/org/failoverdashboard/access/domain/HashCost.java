@@ -2,7 +2,7 @@ package org.failoverdashboard.access.domain;
 
 import java.util.Optional;
 
-/** How many iterations of PBKDF2 hash a new password: whoever guesses it needs as many a guess. */
+/** The number of PBKDF2 iterations used to hash new passwords. */
 public record HashCost(int iterations) {
   /** What OWASP's Password Storage Cheat Sheet asks for with HMAC-SHA-512. */
   public static final int RECOMMENDED = 210_000;
@@ -10,12 +10,12 @@ public record HashCost(int iterations) {
   private static final String NAME = "FAILOVER_PASSWORD_ITERATIONS";
   private static final int LEAST = 1_000;
 
-  /** Each sign-in would take a core for seconds. */
+  /** Above this, each sign-in would occupy a core for seconds. */
   private static final int MOST = 5_000_000;
 
   /**
-   * @param text as the configuration says it; empty for what is recommended
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param text the configured value; empty for the recommended one
+   * @throws IllegalArgumentException if the value is invalid
    */
   public static HashCost of(Optional<String> text) {
     Optional<String> said = text.map(String::strip).filter(given -> !given.isEmpty());
@@ -33,10 +33,10 @@ public record HashCost(int iterations) {
         return iterations;
       }
     } catch (NumberFormatException nonsense) {
-      // Told below.
+      // Reported below.
     }
     throw new IllegalArgumentException(
-        "%s \"%s\" is no number from %d to %d: set it to one, or leave it out for %d"
+        "%s \"%s\" must be a number from %d to %d. Correct it, or unset it to use %d"
             .formatted(NAME, said, LEAST, MOST, RECOMMENDED));
   }
 }

@@ -7,9 +7,8 @@ import org.failoverdashboard.access.api.Sessions;
 import org.failoverdashboard.access.api.TokenKeys;
 
 /**
- * How long a session goes on that nobody uses. Last use is known of renewals only, and an access
- * token is used for ten minutes without one: so nobody is out sooner than after this time, and at
- * most ten minutes later.
+ * The idle timeout of sessions. Activity is recorded at renewals, and an access token lasts ten
+ * minutes, so an idle session ends up to ten minutes after this timeout.
  */
 public record IdleLimit(Duration length) {
   private static final DurationSetting SETTING =
@@ -17,8 +16,8 @@ public record IdleLimit(Duration length) {
           "FAILOVER_SESSION_IDLE", Duration.ofHours(2), Duration.ofMinutes(15), Sessions.LIFE);
 
   /**
-   * @param text as the configuration says it; empty for two hours
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param text the configured value; empty for two hours
+   * @throws IllegalArgumentException if the value is invalid
    */
   public static IdleLimit of(Optional<String> text) {
     return new IdleLimit(SETTING.read(text));
@@ -30,7 +29,7 @@ public record IdleLimit(Duration length) {
     return idle.isBefore(atTheLatest) ? idle : atTheLatest;
   }
 
-  /** A session that was last used then, or before, is over. */
+  /** Returns the cutoff: sessions last used at or before it have timed out. */
   public Instant usedLast(Instant now) {
     return now.minus(length).minus(TokenKeys.TOKEN_LIFE);
   }

@@ -13,25 +13,25 @@ import org.failoverdashboard.access.api.Identity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as it is kept in memory.
+ * The in-memory form of an API key, including its secret hashes.
  *
- * @param previous the secret before; null when it does not count any more
+ * @param previous the secret before the last rotation; null if there is none
  */
 public record KeyAccount(
     ApiKey key, List<Grant> grants, Secret secret, @Nullable Secret previous, long version) {
 
   /**
-   * What is stored of a secret.
+   * The stored form of a secret.
    *
-   * @param until from then on it does not count
+   * @param until when it expires
    */
   public record Secret(String prefix, byte[] hash, Instant until) {
-    /** Takes as long wherever they differ. */
+    /** Compares in constant time. */
     boolean is(KeySecret sent) {
       return MessageDigest.isEqual(hash, sent.hash());
     }
 
-    /** Another one for each secret. */
+    /** Returns a value that differs for each secret. */
     private long stamp() {
       return ByteBuffer.wrap(hash).getLong();
     }
@@ -59,12 +59,12 @@ public record KeyAccount(
     grants = List.copyOf(grants);
   }
 
-  /** The key as whoever sends that secret; empty when it is another's, or counts no more. */
+  /** Returns the key's identity, or empty if the secret does not match or has expired. */
   public Optional<Identity> holder(KeySecret sent, Instant now) {
     return counting(now).filter(each -> each.is(sent)).findFirst().map(this::identity);
   }
 
-  /** The key as whoever sent a secret that counts now. */
+  /** Returns one identity for each valid secret. */
   public Stream<Identity> holders(Instant now) {
     return counting(now).map(this::identity);
   }

@@ -15,9 +15,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as it was declared and may be made.
+ * A validated request to create an API key.
  *
- * @param life from its making; null without an end
+ * @param life the key's lifetime; null if it never expires
  */
 public record KeyCheck(String name, List<Grant> grants, @Nullable Duration life) {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
@@ -59,14 +59,15 @@ public record KeyCheck(String name, List<Grant> grants, @Nullable Duration life)
         : new KeyCheck(name, grants, Duration.ofDays(days));
   }
 
-  /** Nobody stands before it all the time: what has no end may see, and nothing else. */
+  /** A wall display is unattended and its key never expires, so the key must be read-only. */
   private static List<Violation> wrongForAScreen(ApiKeyForm form, List<Grant> grants) {
     List<Violation> wrong = new ArrayList<>();
     if (grants.stream().anyMatch(grant -> grant.role() != Role.VIEWER)) {
-      wrong.add(new Violation("grants", "must be viewer alone: a screen may see, and do nothing"));
+      wrong.add(new Violation("grants", "must be viewer only: a wall display key is read-only"));
     }
     if (form.expiresInDays() != null) {
-      wrong.add(new Violation("expires_in_days", "must be left out: a screen's key has no end"));
+      wrong.add(
+          new Violation("expires_in_days", "must be omitted: a wall display key does not expire"));
     }
     return wrong;
   }

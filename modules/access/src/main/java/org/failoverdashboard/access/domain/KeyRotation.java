@@ -10,11 +10,10 @@ import org.failoverdashboard.access.api.TokenKey;
 import org.failoverdashboard.access.api.TokenKeys;
 
 /**
- * Which key signs when. Pure.
+ * Pure rules for rotating token signing keys.
  *
- * <p>Each signs for a day. The next one is published before it signs, so that every instance knows
- * it before the first of its tokens comes; the one before counts until the last of its tokens has
- * ended.
+ * <p>Each key signs for one day. The next key is published in advance, so that every instance knows
+ * it before its first token arrives. The previous key stays valid until its last token has expired.
  */
 public final class KeyRotation {
   static final Duration SIGNS = Duration.ofDays(1);
@@ -22,7 +21,7 @@ public final class KeyRotation {
   /** How long a key is known before it signs. */
   static final Duration AHEAD = Duration.ofMinutes(5);
 
-  /** Another instance may go on signing for so long with the one before. */
+  /** How long another instance may keep signing with the previous key. */
   private static final Duration LATE = Duration.ofMinutes(1);
 
   private static final Duration STILL_COUNTS =
@@ -39,7 +38,7 @@ public final class KeyRotation {
         .or(() -> sorted.stream().findFirst());
   }
 
-  /** All but those that signed once and whose last token has ended. */
+  /** Returns all keys except replaced ones whose last token has expired. */
   public static List<TokenKey> counting(List<TokenKey> keys, Instant now) {
     List<TokenKey> sorted = sorted(keys);
     return IntStream.range(0, sorted.size())
@@ -49,7 +48,7 @@ public final class KeyRotation {
         .toList();
   }
 
-  /** From when another one should sign; empty when none is wanted yet. */
+  /** Returns when a new key should start signing, or empty if none is due. */
   public static Optional<Instant> another(List<TokenKey> keys, Instant now) {
     if (keys.isEmpty()) {
       return Optional.of(now);

@@ -7,10 +7,10 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.secrets.Sha256;
 
 /**
- * The secret of a key: {@code fdk_} and a prefix that is shown, a dot, and 256 random bits. With so
- * many a plain SHA-256 hash is enough: there is nothing to guess.
+ * The secret of an API key: {@code fdk_}, a public prefix, a dot and 256 random bits. With this
+ * much entropy an unsalted SHA-256 hash is enough.
  *
- * @param text all of it
+ * @param text the complete secret
  */
 public record KeySecret(String text) {
   private static final String MARK = "fdk_";

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a new password has to be (NIST SP 800-63B, 3.1.1.2): long, and not what everybody tries
- * first. No rule asks for kinds of characters.
+ * Validates new passwords according to NIST SP 800-63B, 3.1.1.2. A password must be long and
+ * uncommon; there are no character class rules.
  */
 public final class PasswordRules {
   static final int SHORTEST = 12;
@@ -30,8 +30,8 @@ public final class PasswordRules {
   private PasswordRules() {}
 
   /**
-   * @param name of whoever will have it
-   * @return why it is refused; empty when it is not
+   * @param name the username
+   * @return the reason for rejection, or empty if the password is acceptable
    */
   public static Optional<String> refusal(@Nullable String password, String name) {
     if (password == null) {
@@ -62,7 +62,7 @@ public final class PasswordRules {
         : Optional.empty();
   }
 
-  /** What is left of a common word must be long enough by itself. */
+  /** Requires enough characters in addition to a common word. */
   private static Optional<String> common(String password, String name) {
     String lower = password.toLowerCase(Locale.ROOT);
     boolean found =
@@ -70,14 +70,13 @@ public final class PasswordRules {
             .anyMatch(
                 word -> lower.contains(word) && lower.length() - word.length() < SHORTEST / 2);
     return found
-        ? Optional.of("must not be little more than " + longestIn(lower))
+        ? Optional.of("is too similar to the common password " + longestIn(lower))
         : Optional.empty();
   }
 
   private static Optional<String> breached(String password, String name) {
     return BreachedPasswords.contain(password)
-        ? Optional.of(
-            "was stolen elsewhere and is on the lists that are tried first; choose another one")
+        ? Optional.of("appears in a list of breached passwords; choose a different one")
         : Optional.empty();
   }
 

@@ -10,7 +10,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what somebody declares of a person, and says all that is wrong with it at once. */
+/** Validates a user form and reports all violations together. */
 public final class PersonCheck {
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9._@-]{0,62}[a-z0-9])?");
   private static final int MOST_GRANTS = 100;
@@ -20,9 +20,9 @@ public final class PersonCheck {
   private PersonCheck() {}
 
   /**
-   * A new person.
+   * Validates a new user.
    *
-   * @throws InvalidInputException naming each field that is wrong
+   * @throws InvalidInputException naming each invalid field
    */
   public static void created(PersonForm form) {
     PersonCheck check = new PersonCheck();
@@ -44,7 +44,7 @@ public final class PersonCheck {
   public static void changed(String name, PersonForm form) {
     PersonCheck check = new PersonCheck();
     if (form.name() != null && !form.name().equals(name)) {
-      check.wrong("name", "never changes; it is " + name);
+      check.wrong("name", "cannot be changed from " + name);
     }
     if (form.password() != null) {
       check.password(form.password(), name);
@@ -56,9 +56,9 @@ public final class PersonCheck {
   }
 
   /**
-   * Rights as somebody wrote them.
+   * Parses grants entered by a user.
    *
-   * @throws InvalidInputException naming each that is none
+   * @throws InvalidInputException naming each invalid grant
    */
   public static List<Grant> grants(@Nullable List<@Nullable String> texts) {
     PersonCheck check = new PersonCheck();
@@ -81,8 +81,8 @@ public final class PersonCheck {
       if (grant.isEmpty()) {
         wrong(
             "grants[" + i + "]",
-            "must be viewer, operator, admin or auditor, for one cluster followed by its name:"
-                + " operator:orders");
+            "must be viewer, operator, admin or auditor, optionally with a cluster"
+                + " name: operator:orders");
       }
     }
     return grants.stream().distinct().toList();

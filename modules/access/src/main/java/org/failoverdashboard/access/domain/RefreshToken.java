@@ -14,14 +14,13 @@ import javax.crypto.SecretKey;
 import org.failoverdashboard.access.api.Renewal;
 
 /**
- * 256 bits that renew a session once, and a tag by which the program knows its own before it asks
- * the database.
+ * A single-use token that renews a session: 256 secret bits and an HMAC tag. The tag rejects forged
+ * tokens without a database query.
  *
- * <p>The next one is computed from the one before under a key that never leaves the program: so
- * every instance gives the same answer to the same token, and none has to be stored to be given
- * twice.
+ * <p>Each token is derived from its predecessor with a server-side key. All instances therefore
+ * compute the same successor, and no token is stored in plain text.
  *
- * @param text all of it
+ * @param text the complete token
  */
 public record RefreshToken(String text) {
   private static final String MAC = "HmacSHA256";
@@ -35,7 +34,7 @@ public record RefreshToken(String text) {
     return of(base64(secret), key);
   }
 
-  /** Empty when the program did not make it. */
+  /** Parses a token; returns empty if its format or tag is invalid. */
   public static Optional<RefreshToken> parse(String text, SecretKey key) {
     if (!FORM.matcher(text).matches()) {
       return Optional.empty();
@@ -45,12 +44,12 @@ public record RefreshToken(String text) {
     return genuine ? Optional.of(own) : Optional.empty();
   }
 
-  /** The one that takes its place. */
+  /** Derives the successor. */
   public RefreshToken next(SecretKey key) {
     return of(base64(mac("next " + text, key)), key);
   }
 
-  /** What is stored of it. */
+  /** Returns the hash that is stored. */
   public String hash() {
     return Renewal.digest(text);
   }
@@ -66,7 +65,7 @@ public record RefreshToken(String text) {
       mac.init(key);
       return mac.doFinal(text.getBytes(US_ASCII));
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no " + MAC + ".", missing);
+      throw new IllegalStateException("This Java runtime does not support " + MAC + ".", missing);
     }
   }
 

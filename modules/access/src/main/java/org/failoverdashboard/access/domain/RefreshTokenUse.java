@@ -4,21 +4,21 @@ import java.time.Instant;
 import org.failoverdashboard.access.api.Sessions;
 import org.jspecify.annotations.Nullable;
 
-/** What it means that somebody shows a refresh token. */
+/** Classifies one use of a refresh token. */
 public enum RefreshTokenUse {
-  /** For the first time: it is used up now. */
+  /** The first use, which consumes the token. */
   FIRST,
-  /** By a request that was under way at the same time. */
+  /** A concurrent request within the grace period. */
   AGAIN,
-  /** Long after it was used: two have it, and one of them stole it. */
+  /** Reuse after the grace period, which indicates theft. */
   REPLAYED,
-  /** Its session has come to its end, or was ended. */
+  /** The session has expired or was revoked. */
   OVER;
 
   /**
-   * @param usedAt null before
-   * @param endedAt when somebody ended the session; null before
-   * @param ends when the session does at the latest
+   * @param usedAt the first use; null if unused
+   * @param endedAt when the session was revoked; null if it was not
+   * @param ends when the session expires
    */
   public static RefreshTokenUse of(
       @Nullable Instant usedAt, @Nullable Instant endedAt, Instant ends, Instant now) {

@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** How long a password counts that an administrator gave, unless it is changed before. */
+/** The lifetime of temporary passwords set by an administrator. */
 public record TemporaryPasswords(Duration life) {
   private static final DurationSetting SETTING =
       new DurationSetting(
-          "FAILOVER_GIVEN_PASSWORD_LIFE",
+          "FAILOVER_TEMPORARY_PASSWORD_LIFETIME",
           Duration.ofDays(7),
           Duration.ofHours(1),
           Duration.ofDays(90));
 
   /**
-   * @param text as the configuration says it; empty for seven days
-   * @throws IllegalArgumentException with what is wrong and what to do
+   * @param text the configured value; empty for seven days
+   * @throws IllegalArgumentException if the value is invalid
    */
   public static TemporaryPasswords of(Optional<String> text) {
     return new TemporaryPasswords(SETTING.read(text));

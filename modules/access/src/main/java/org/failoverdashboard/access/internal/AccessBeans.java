@@ -20,7 +20,7 @@ import org.failoverdashboard.access.domain.TemporaryPasswords;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Puts people together. */
+/** CDI producers and startup checks for user accounts. */
 @ApplicationScoped
 class AccessBeans {
   private static final System.Logger LOG = System.getLogger(AccessBeans.class.getName());
@@ -71,18 +71,18 @@ class AccessBeans {
         time);
   }
 
-  /** Reads the settings at once: a wrong one is told at the start, not when first needed. */
+  /** Reads the settings eagerly, so that an invalid one is reported at startup. */
   void started(@Observes Startup startup, TemporaryPasswords given, IdleLimit idle, HashCost cost) {
     LOG.log(
         System.Logger.Level.DEBUG,
-        "Given passwords count for {0}, unused sessions for {1}",
+        "Temporary passwords expire after {0}, idle sessions after {1}",
         given.life(),
         idle.length());
     if (cost.isCheap()) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "New passwords are hashed by {0} iterations: whoever steals the control database guesses"
-              + " them faster than by the recommended {1}",
+          "New passwords are hashed with only {0} iterations, so stolen hashes are"
+              + " easier to crack. Set FAILOVER_PASSWORD_ITERATIONS to at least {1}.",
           Integer.toString(cost.iterations()),
           Integer.toString(HashCost.RECOMMENDED));
     }

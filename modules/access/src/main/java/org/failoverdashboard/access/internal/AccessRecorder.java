@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.hibernate.Session;
 
-/** What changes people and keys is recorded in the transaction of the change, or neither is. */
+/** Records audit events for changes to users and API keys, in the transaction of the change. */
 @ApplicationScoped
 public class AccessRecorder {
   @PersistenceContext(unitName = "control")
@@ -25,7 +25,7 @@ public class AccessRecorder {
   @Inject private Ids ids;
   @Inject private Time time;
 
-  /** Call it last in a transaction; whoever listens hears of it once that is committed. */
+  /** Records an event. Call it last in a transaction; listeners are notified after the commit. */
   public void tell(String type, Actor by, String reason, Map<String, Object> payload) {
     DomainEvent event =
         new DomainEvent(ids.next(), "access", type, time.now(), by, null, reason, payload);

@@ -16,7 +16,7 @@ import org.failoverdashboard.access.internal.sessions.SharedKeys;
 import org.failoverdashboard.access.internal.sessions.StoredSessions;
 import org.failoverdashboard.regions.api.ControlDatabase;
 
-/** Reads now and then what other instances changed: whoever lost a right loses it everywhere. */
+/** Periodically reloads users, keys and revoked sessions, so that changes reach every instance. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -60,7 +60,7 @@ public class AccessTimer {
     try {
       store.used(ring.takeUsed());
     } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "When keys were used is not kept", away);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot store the last use of API keys", away);
     }
   }
 }

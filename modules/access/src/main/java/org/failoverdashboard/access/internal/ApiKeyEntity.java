@@ -75,7 +75,7 @@ public class ApiKeyEntity {
   }
 
   /**
-   * @param oldUntil so long the present secret still counts
+   * @param oldUntil when the current secret expires
    */
   void rotate(KeySecret secret, Instant oldUntil) {
     previousPrefix = prefix;

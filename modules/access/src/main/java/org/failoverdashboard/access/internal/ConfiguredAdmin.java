@@ -12,9 +12,10 @@ import org.failoverdashboard.access.api.Role;
 import org.failoverdashboard.access.domain.Account;
 
 /**
- * The administrator whose password stands in the configuration. Nothing of that one is stored, so
- * what a token has to match comes from the configuration too: another password, or another secret
- * key, ends every token. Instances that are configured alike take each other's.
+ * Builds the account of the administrator whose password is set in the configuration. The account
+ * is not stored, so its credential version is derived from the password and the secret key.
+ * Changing either revokes all its tokens, and instances with the same configuration accept each
+ * other's tokens.
  */
 final class ConfiguredAdmin {
   private static final String LABEL = "failover-dashboard configured password ";
@@ -25,7 +26,7 @@ final class ConfiguredAdmin {
   private ConfiguredAdmin() {}
 
   /**
-   * @param secret of the program, 32 bytes
+   * @param secret the installation's secret key, 32 bytes
    */
   static Account of(String password, byte[] secret, PasswordHasher hasher) {
     return new Account(
@@ -42,7 +43,9 @@ final class ConfiguredAdmin {
         null);
   }
 
-  /** HKDF (RFC 5869) is an HMAC: without the secret nobody tries passwords against it. */
+  /**
+   * HKDF (RFC 5869) is keyed, so the stamp cannot be used to guess passwords without the secret.
+   */
   private static long stamp(String password, byte[] secret) {
     var parameters =
         HKDFParameterSpec.ofExtract()
@@ -52,7 +55,7 @@ final class ConfiguredAdmin {
       byte[] derived = KDF.getInstance("HKDF-SHA256").deriveData(parameters);
       return ByteBuffer.wrap(derived).getLong() >>> UNUSED_BITS;
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no HKDF-SHA256.", missing);
+      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", missing);
     }
   }
 }

@@ -15,7 +15,7 @@ import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Everybody and every program that may sign in, as last read from the control database. */
+/** Caches the users and API keys of the control database and authenticates against them. */
 final class Directory implements Identities {
   private static final System.Logger LOG = System.getLogger(Directory.class.getName());
 
@@ -30,11 +30,11 @@ final class Directory implements Identities {
   private volatile Accounts accounts;
 
   /**
-   * @param source reads the control database; fails when it does not answer
-   * @param keySource the same of keys
-   * @param noted keeps that somebody signed in; may fail
-   * @param ended whether somebody ended that session
-   * @param configured who is always there; null for nobody
+   * @param source reads the users; throws if the control database is unavailable
+   * @param keySource reads the API keys; throws likewise
+   * @param noted records a sign-in; may throw
+   * @param ended tests whether a session was revoked
+   * @param configured the configured administrator, or null
    */
   Directory(
       Supplier<Accounts> source,
@@ -57,15 +57,15 @@ final class Directory implements Identities {
   }
 
   /**
-   * What cannot be read stays as it was. One at a time, so that no earlier reading comes after a
-   * later one.
+   * Reloads the cache and keeps the old data on failure. Synchronized so that an older read cannot
+   * overwrite a newer one.
    */
   synchronized void refresh() {
     try {
       accounts = source.get();
       keys.take(keySource.get());
     } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "People cannot be read now", away);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot read users from the control database", away);
     }
   }
 
@@ -131,7 +131,7 @@ final class Directory implements Identities {
     try {
       noted.accept(name);
     } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "A sign-in is not kept", away);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot store the sign-in time", away);
     }
   }
 }

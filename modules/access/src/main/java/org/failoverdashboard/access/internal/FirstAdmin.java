@@ -12,9 +12,9 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Where the configuration names no password and nobody is stored yet, makes one administrator whose
- * password is printed once, and has to be changed at the first sign-in. It does not expire: nobody
- * could give another one.
+ * Creates the initial administrator if no password is configured and no user exists. The password
+ * is logged once and must be changed at the first sign-in. It does not expire, because no other
+ * user could reset it.
  */
 @Dependent
 final class FirstAdmin {
@@ -51,8 +51,8 @@ final class FirstAdmin {
     if (made) {
       LOG.log(
           Level.WARNING,
-          "The first administrator: sign in as {0} with {1} and choose a password of your own."
-              + " This is said once.",
+          "The first administrator: sign in as {0} with {1} and choose a new password."
+              + " This message is logged only once.",
           NAME,
           password);
     }

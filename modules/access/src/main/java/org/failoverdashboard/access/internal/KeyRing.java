@@ -16,7 +16,7 @@ import org.failoverdashboard.access.domain.KeySecret;
 import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** The keys of programs as last read from the control database, and which were used since. */
+/** Caches API keys and tracks when each was last used. */
 @OneInstance
 final class KeyRing {
   private final Time time;
@@ -46,7 +46,7 @@ final class KeyRing {
         .toList();
   }
 
-  /** Whose secret that is, now. */
+  /** Returns the identity for a valid secret. */
   Optional<Identity> holder(String secret) {
     Instant now = time.now();
     Optional<KeySecret> sent = KeySecret.parse(secret);
@@ -58,9 +58,7 @@ final class KeyRing {
     return holder;
   }
 
-  /**
-   * That key's identity with the rights of now, while the secret that it was proved with counts.
-   */
+  /** Returns the key's identity with current permissions, if its secret is still valid. */
   Optional<Identity> still(Identity who) {
     Instant now = time.now();
     return byPrefix.values().stream()
@@ -69,7 +67,7 @@ final class KeyRing {
         .findFirst();
   }
 
-  /** When keys were used since this was asked last. */
+  /** Returns and clears the usage times collected since the last call. */
   Map<UUID, Instant> takeUsed() {
     Map<UUID, Instant> taken = new HashMap<>();
     for (UUID id : List.copyOf(used.keySet())) {

@@ -16,7 +16,7 @@ import org.failoverdashboard.access.domain.KeyAccount;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 
-/** The keys in the control database; what is told of one is recorded in its transaction. */
+/** Stores API keys in the control database. Audit events are recorded in the same transaction. */
 @ApplicationScoped
 public class KeyStore {
   @PersistenceContext(unitName = "control")
@@ -52,9 +52,9 @@ public class KeyStore {
   }
 
   /**
-   * @param keep changes the row; one for which it is false is deleted
-   * @return as it was changed or deleted
-   * @throws NotInInventoryException when there is no such key
+   * @param keep modifies the row; returns false to delete it
+   * @return the changed or deleted key
+   * @throws NotInInventoryException if the key does not exist
    */
   @Transactional
   KeyAccount change(UUID id, Predicate<ApiKeyEntity> keep, Consumer<KeyAccount> telling) {

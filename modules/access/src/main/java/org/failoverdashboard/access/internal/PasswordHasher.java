@@ -11,8 +11,8 @@ import javax.crypto.spec.PBEKeySpec;
 import org.failoverdashboard.access.domain.HashCost;
 
 /**
- * Hashes passwords by the JDK's PBKDF2. A hash names its own cost ({@code
- * PBKDF2WithHmacSHA512:210000:SALT:HASH}): another one later leaves the old hashes valid.
+ * Hashes passwords with the JDK's PBKDF2. Each hash includes its cost ({@code
+ * PBKDF2WithHmacSHA512:210000:SALT:HASH}), so existing hashes stay valid when the cost changes.
  */
 @Dependent
 final class PasswordHasher {
@@ -34,14 +34,14 @@ final class PasswordHasher {
   }
 
   /**
-   * At no cost, of a password that stands in the configuration: whoever reads the memory of this
-   * process finds it there in any case, and the hash is kept nowhere else.
+   * Hashes the configured password with one iteration. The hash is never stored, and the password
+   * is in this process's memory anyway.
    */
   String hashOfConfigured(String password) {
     return hash(password, 1);
   }
 
-  /** One that no password has, and that costs as much to try as any other. */
+  /** Returns a dummy hash that matches no password and takes the usual time to check. */
   String nobodys() {
     return text(iterations, drawn(SALT_BYTES), drawn(HASH_BYTES));
   }
@@ -75,7 +75,7 @@ final class PasswordHasher {
     }
     byte[] salt = Base64.getDecoder().decode(parts[2]);
     byte[] hash = Base64.getDecoder().decode(parts[3]);
-    // The JDK derives nothing from an empty password, and nobody has one.
+    // The JDK rejects an empty password, and no user has one.
     String tried = password.isEmpty() ? " " : password;
     byte[] derived = derive(tried, salt, Integer.parseInt(parts[1]), hash.length);
     return MessageDigest.isEqual(hash, derived) & !password.isEmpty();
@@ -86,7 +86,8 @@ final class PasswordHasher {
     try {
       return SecretKeyFactory.getInstance(ALGORITHM).generateSecret(spec).getEncoded();
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no " + ALGORITHM + ".", missing);
+      throw new IllegalStateException(
+          "This Java runtime does not support " + ALGORITHM + ".", missing);
     } finally {
       spec.clearPassword();
     }

@@ -13,11 +13,11 @@ import javax.crypto.spec.SecretKeySpec;
 import org.failoverdashboard.access.domain.Account;
 
 /**
- * Tells whether a password is somebody's.
+ * Checks a password against an account.
  *
- * <p>Invariants: a name that nobody has costs as much time as a wrong password. Programs send their
- * password with every request, so a right one is remembered for a while, as a keyed digest that is
- * worth nothing outside of this process; it is forgotten with the hash it matched.
+ * <p>An unknown name takes as long as a wrong password. API clients send their password with every
+ * request, so a match is cached briefly under a keyed digest that is useless outside this process.
+ * The entry no longer applies once the account's hash changes.
  */
 final class PasswordMatcher {
   private static final Duration REMEMBERED = Duration.ofMinutes(5);
@@ -25,7 +25,7 @@ final class PasswordMatcher {
   private static final String DIGEST = "HmacSHA256";
 
   private final BiPredicate<String, String> matches;
-  private final String nobodysHash;
+  private final String dummyHash;
   private final SecretKeySpec key;
 
   /** The hash that was matched, by the digest of name and password. */
@@ -33,26 +33,26 @@ final class PasswordMatcher {
       Caffeine.newBuilder().maximumSize(MOST_REMEMBERED).expireAfterWrite(REMEMBERED).build();
 
   /**
-   * @param nobodysHash of no password, at the usual cost
-   * @param matches whether a password belongs to a hash
-   * @param random 32 bytes that nobody else knows
+   * @param dummyHash a dummy hash of the usual cost
+   * @param matches tests a password against a hash
+   * @param random 32 secret bytes
    */
-  PasswordMatcher(String nobodysHash, BiPredicate<String, String> matches, byte[] random) {
+  PasswordMatcher(String dummyHash, BiPredicate<String, String> matches, byte[] random) {
     this.matches = matches;
     this.key = new SecretKeySpec(random, DIGEST);
-    this.nobodysHash = nobodysHash;
+    this.dummyHash = dummyHash;
   }
 
   boolean isOf(Optional<Account> account, String password) {
-    String hash = account.map(Account::hash).orElse(nobodysHash);
+    String hash = account.map(Account::hash).orElse(dummyHash);
     String digest = digest(account.map(Account::name).orElse(""), password);
     if (hash.equals(right.getIfPresent(digest))) {
       return account.isPresent();
     }
     if (!matches.test(password, hash) || account.isEmpty()) {
       if (account.filter(Account::configured).isPresent()) {
-        // Its own hash costs nothing to try.
-        var _ = matches.test(password, nobodysHash);
+        // The configured hash is cheap to check, so spend the usual time here.
+        var _ = matches.test(password, dummyHash);
       }
       return false;
     }
@@ -68,7 +68,8 @@ final class PasswordMatcher {
       mac.update((byte) 0);
       return HexFormat.of().formatHex(mac.doFinal(password.getBytes(StandardCharsets.UTF_8)));
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no " + DIGEST + ".", missing);
+      throw new IllegalStateException(
+          "This Java runtime does not support " + DIGEST + ".", missing);
     }
   }
 }

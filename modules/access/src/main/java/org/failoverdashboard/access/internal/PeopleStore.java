@@ -19,12 +19,12 @@ import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The people in the control database. Changes come one after the other; what is told of one is
- * recorded in its transaction.
+ * Stores users in the control database. Changes are serialized, and audit events are recorded in
+ * the same transaction.
  */
 @ApplicationScoped
 public class PeopleStore {
-  /** Any number that no other advisory lock of this program uses. */
+  /** Must differ from all other advisory lock ids in the control database. */
   private static final long LOCK = 0x7065_6F70_6C65L;
 
   @PersistenceContext(unitName = "control")
@@ -35,7 +35,7 @@ public class PeopleStore {
     return rows().stream().map(PersonEntity::toAccount).toList();
   }
 
-  /** Stores the first one ever; false when there is somebody already. */
+  /** Stores the first user; returns false if any user exists. */
   @Transactional
   boolean createFirst(PersonEntity person) {
     lock();
@@ -60,11 +60,11 @@ public class PeopleStore {
   }
 
   /**
-   * @param keep changes the row; a row that it answers false for is deleted
-   * @param configured always there beside those that are stored; null for nobody
-   * @throws NotInInventoryException when there is nobody of that name
-   * @throws InvalidInputException when somebody can change access now by a lasting password, or at
-   *     least by a given one, and afterwards nobody could
+   * @param keep modifies the row; returns false to delete it
+   * @param configured the configured administrator, or null
+   * @throws NotInInventoryException if the user does not exist
+   * @throws InvalidInputException if the change would remove the last local administrator, or the
+   *     last one with a permanent password
    */
   @Transactional
   void change(
@@ -75,7 +75,8 @@ public class PeopleStore {
       Runnable telling) {
     lock();
     PersonEntity person =
-        find(name).orElseThrow(() -> new NotInInventoryException("There is nobody called " + name));
+        find(name)
+            .orElseThrow(() -> new NotInInventoryException("There is no user called " + name));
     Admins before = Accounts.of(all(), configured).admins(now);
     if (!keep.test(person)) {
       entities.remove(person);
@@ -84,15 +85,15 @@ public class PeopleStore {
     if (Accounts.of(all(), configured).admins(now).lessThan(before)) {
       throw new InvalidInputException(
           "grants",
-          "nobody would be left who may change access by a password of their own; make somebody"
-              + " else admin first, and let them change the password that they were given");
+          "no administrator with a permanent password would remain. First make another"
+              + " user an admin and have them change their temporary password");
     }
     telling.run();
   }
 
-  /** What became of somebody who was vouched for, and whether their rights are others now. */
+  /** The result of registering an external user, and whether the permissions changed. */
   record Came(Arrived how, String name, boolean changed) {
-    /** How. */
+    /** The kind of result. */
     enum Arrived {
       FIRST,
       AGAIN,
@@ -134,9 +135,10 @@ public class PeopleStore {
   }
 
   /**
-   * Takes all rights from somebody, and all tokens; false when nobody there had any.
+   * Removes a user's permissions and revokes their tokens; returns false if there were no
+   * permissions.
    *
-   * @param telling is given each name that they have here
+   * @param telling called with each local name of the user
    */
   @Transactional
   boolean lostAllRights(String issuer, String subject, Consumer<String> telling) {
@@ -151,9 +153,9 @@ public class PeopleStore {
   }
 
   /**
-   * There is one directory at most, which has several addresses, and others some day. Earlier
-   * releases took somebody who came by two of them for two people. Whoever is disabled as one of
-   * them is disabled; else the one counts that came last.
+   * Finds the rows of an external user. All LDAP issuers are treated as one directory, because its
+   * addresses can change. Earlier releases created one row per address: a disabled row comes first,
+   * then the most recently used.
    */
   private List<PersonEntity> vouched(String issuer, String subject) {
     return entities
@@ -167,7 +169,7 @@ public class PeopleStore {
         .getResultList();
   }
 
-  /** Changes nothing that anybody's rights hang on. */
+  /** Applies a change that does not affect permissions. */
   @Transactional
   void note(String name, Consumer<PersonEntity> what) {
     find(name).ifPresent(what);

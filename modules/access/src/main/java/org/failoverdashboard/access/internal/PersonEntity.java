@@ -28,7 +28,7 @@ public class PersonEntity {
   @Column(name = "must_change")
   private boolean mustChange;
 
-  /** Until when a password counts that was given; null for one that does not expire. */
+  /** When the temporary password expires; null if it does not. */
   @Column(name = "password_ends_at")
   private @Nullable Instant passwordEndsAt;
 
@@ -36,7 +36,7 @@ public class PersonEntity {
   private long stamp;
   @Version private long version;
 
-  /** Who vouches for somebody without a password. */
+  /** The identity provider of an external user. */
   private @Nullable String issuer;
 
   private @Nullable String subject;
@@ -50,8 +50,8 @@ public class PersonEntity {
   protected PersonEntity() {}
 
   /**
-   * @param id random in its second half: tokens of a former person of this name count for nothing.
-   *     JSON's numbers are exact up to 53 bits.
+   * @param id its random second half seeds the stamp, so tokens of a deleted user with the same
+   *     name are invalid. JSON numbers are exact up to 53 bits.
    */
   PersonEntity(UUID id, String name, String hash, List<Grant> grants, Instant now) {
     this.id = id;
@@ -63,7 +63,7 @@ public class PersonEntity {
     may(grants);
   }
 
-  /** Somebody without a password, for whom another program vouches. */
+  /** Creates an external user, who has no password. */
   static PersonEntity vouched(UUID id, ExternalPerson who, Instant now) {
     PersonEntity person = new PersonEntity(id, who.name(), "", who.grants(), now);
     person.mustChange = false;
@@ -72,12 +72,12 @@ public class PersonEntity {
     return person;
   }
 
-  /** Who that is to whoever vouches. */
+  /** Updates the user's id at the identity provider. */
   void isNow(String subject) {
     this.subject = subject;
   }
 
-  /** Whether that changed anything. */
+  /** Replaces the grants and returns whether they changed. */
   boolean mayNow(List<Grant> granted) {
     String before = grants;
     may(granted);
@@ -101,9 +101,9 @@ public class PersonEntity {
   }
 
   /**
-   * Somebody else gave it: it has to be changed.
+   * Sets a temporary password.
    *
-   * @param ends before then; null for one that waits as long as it takes
+   * @param ends when it expires; null for never
    */
   void given(String hash, @Nullable Instant ends) {
     passwordHash = hash;
@@ -111,7 +111,7 @@ public class PersonEntity {
     passwordEndsAt = ends;
   }
 
-  /** They chose it themselves. */
+  /** Sets a password that the user chose. */
   void chosen(String hash) {
     passwordHash = hash;
     mustChange = false;

@@ -22,7 +22,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Makes and ends keys. A secret is in memory only while it is made. */
+/** Manages API keys in the control database. Only the hash of a secret is kept. */
 @ApplicationScoped
 public class StoredApiKeys implements ApiKeys {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -56,7 +56,7 @@ public class StoredApiKeys implements ApiKeys {
             wanted.expiresAt(now));
     KeyAccount made =
         ask(() ->
-            store.create(key, account -> tell("access.key.created", by, account, " may be used")));
+            store.create(key, account -> tell("access.key.created", by, account, " was created")));
     return new NewApiKey(made.key(), secret.text());
   }
 
@@ -76,7 +76,7 @@ public class StoredApiKeys implements ApiKeys {
                   key.rotate(secret, oldUntil);
                   return true;
                 },
-                account -> tell("access.key.rotated", by, account, " has a new secret")));
+                account -> tell("access.key.rotated", by, account, " was rotated")));
     return new NewApiKey(changed.key(), secret.text());
   }
 
@@ -84,7 +84,7 @@ public class StoredApiKeys implements ApiKeys {
   public void revoke(UUID id, Actor by) {
     ask(() ->
         store.change(
-            id, _ -> false, account -> tell("access.key.revoked", by, account, " counts no more")));
+            id, _ -> false, account -> tell("access.key.revoked", by, account, " was revoked")));
   }
 
   private <T> T ask(Supplier<T> question) {
@@ -97,6 +97,6 @@ public class StoredApiKeys implements ApiKeys {
   private void tell(String type, Actor by, KeyAccount key, String what) {
     String name = key.key().name();
     events.tell(
-        type, by, "The key " + name + what, Map.of("key", name, "prefix", key.key().prefix()));
+        type, by, "API key " + name + what, Map.of("key", name, "prefix", key.key().prefix()));
   }
 }

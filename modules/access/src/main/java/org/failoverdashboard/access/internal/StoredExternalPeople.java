@@ -15,7 +15,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Keeps people whom another program vouches for among those with passwords. */
+/** Stores users of identity providers in the same table as local users. */
 @ApplicationScoped
 public class StoredExternalPeople implements ExternalPeople {
   @Inject private PeopleStore store;
@@ -39,9 +39,9 @@ public class StoredExternalPeople implements ExternalPeople {
 
   private void tell(PeopleStore.Came came, ExternalPerson who) {
     if (came.how() == PeopleStore.Came.Arrived.FIRST) {
-      tell("access.person.arrived", came.name(), " came for the first time", who);
+      tell("access.person.arrived", came.name(), " signed in for the first time", who);
     } else if (came.how() == PeopleStore.Came.Arrived.AGAIN && came.changed()) {
-      tell("access.person.regrouped", came.name(), " has other rights", who);
+      tell("access.person.regrouped", came.name(), " has different permissions", who);
     }
   }
 
@@ -52,7 +52,8 @@ public class StoredExternalPeople implements ExternalPeople {
         .find(name)
         .map(Account::identity)
         .map(SignIn.Welcome::new)
-        .orElseThrow(() -> new ControlDatabaseException("People cannot be read now"));
+        .orElseThrow(
+            () -> new ControlDatabaseException("Cannot read users from the control database"));
   }
 
   @Override
@@ -66,7 +67,7 @@ public class StoredExternalPeople implements ExternalPeople {
                 tell(
                     "access.person.regrouped",
                     name,
-                    " has no right any more",
+                    " no longer has any permissions",
                     new ExternalPerson(issuer, subject, name, List.of())));
     if (lost) {
       directory.refresh();
@@ -77,7 +78,7 @@ public class StoredExternalPeople implements ExternalPeople {
     events.tell(
         type,
         Actor.person(name),
-        name + what + ", as " + who.issuer() + " says",
+        name + what + " (identity provider: " + who.issuer() + ")",
         Map.of(
             "person",
             name,

@@ -21,7 +21,10 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Changes people: first what was sent is checked, then it is written and told at once. */
+/**
+ * Manages users in the control database: validates each change, then stores it with its audit
+ * event.
+ */
 @ApplicationScoped
 public class StoredPeople implements People {
   @Inject private PeopleStore store;
@@ -47,24 +50,25 @@ public class StoredPeople implements People {
   public void create(PersonForm form, Actor by) {
     PersonCheck.created(form);
     String name = String.valueOf(form.name());
-    refuseConfigured(name, "is taken: the password of the configuration is that one's");
+    refuseConfigured(name, "is taken by the administrator defined in the configuration");
     String hash = hasher.hash(String.valueOf(form.password()));
     Instant now = time.now();
     PersonEntity person =
         new PersonEntity(ids.next(), name, hash, PersonCheck.grants(form.grants()), now);
     person.given(hash, given.ends(now));
     ask(() ->
-        store.create(person, () -> tell("access.person.created", by, name + " may sign in", name)));
+        store.create(
+            person, () -> tell("access.person.created", by, name + " was added as a user", name)));
   }
 
   @Override
   public void change(String name, PersonForm form, Actor by) {
     PersonCheck.changed(name, form);
-    refuseConfigured(name, "cannot be changed here; it stands in the configuration");
+    refuseConfigured(name, "is defined in the configuration and cannot be changed here");
     refuseOfVouched(name, "password", form.password());
     refuseOfVouched(name, "grants", form.grants());
     Instant now = time.now();
-    // Whoever comes from elsewhere may help the last one with a password: time must not undo that.
+    // An external administrator may reset the last local one's password. It must not expire.
     Instant ends = directory.accounts().relyOn(name, now) ? null : given.ends(now);
     write(
         name,
@@ -83,21 +87,21 @@ public class StoredPeople implements People {
         },
         "access.person.changed",
         by,
-        "The rights or the password of " + name + " changed");
+        "User " + name + " was updated");
   }
 
   @Override
   public void delete(String name, Actor by) {
-    refuseConfigured(name, "cannot be deleted; it stands in the configuration");
-    write(name, _ -> false, "access.person.deleted", by, name + " may not sign in any more");
+    refuseConfigured(name, "is defined in the configuration and cannot be deleted");
+    write(name, _ -> false, "access.person.deleted", by, name + " was deleted");
   }
 
   @Override
   public void signOutEverywhere(String name, Actor by) {
     refuseConfigured(
         name,
-        "stands in the configuration, and nothing of that one is stored: another"
-            + " FAILOVER_ADMIN_PASSWORD ends all its sessions");
+        "is defined in the configuration. To end all its sessions, change"
+            + " FAILOVER_ADMIN_PASSWORD");
     write(
         name,
         person -> {
@@ -111,10 +115,14 @@ public class StoredPeople implements People {
 
   @Override
   public void changeOwnPassword(String name, String old, String wanted) {
-    refuseConfigured(name, "stands in the configuration and is changed there");
+    refuseConfigured(
+        name, "is defined in the configuration; change FAILOVER_ADMIN_PASSWORD instead");
     refuseOfVouched(name, "password", wanted);
     PasswordRules.refusal(wanted, name)
-        .or(() -> wanted.equals(old) ? Optional.of("must be another one") : Optional.empty())
+        .or(() ->
+            wanted.equals(old)
+                ? Optional.of("must differ from the current password")
+                : Optional.empty())
         .ifPresent(reason -> {
           throw new InvalidInputException("password", reason);
         });
@@ -131,7 +139,7 @@ public class StoredPeople implements People {
         },
         "access.password.changed",
         Actor.person(name),
-        name + " has a new password");
+        name + " changed their password");
   }
 
   private void write(
@@ -148,11 +156,12 @@ public class StoredPeople implements People {
     }
   }
 
-  /** Who comes from elsewhere has no password here, and gets rights with each sign-in. */
+  /** External users have no local password and receive their permissions at each sign-in. */
   private void refuseOfVouched(String name, String field, @Nullable Object wanted) {
     String issuer = find(name).map(Person::provider).orElse(null);
     if (wanted != null && issuer != null) {
-      throw new InvalidInputException(field, "comes from " + issuer + " and is changed there");
+      throw new InvalidInputException(
+          field, "is managed by " + issuer + " and must be changed there");
     }
   }
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class RoleMapTest {
   @Test
-  void whoIsInSeveralGroupsHasTheRightsOfAll() throws Exception {
+  void combinesTheGrantsOfAllGroups() throws Exception {
     RoleMap map = RoleMap.parse(" dba = admin ; on call=operator;orders=viewer operator:orders;; ");
 
     assertThat(written(map, "on call", "orders", "unknown"))
@@ -34,14 +34,14 @@ final class RoleMapTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "dba=boss|\"boss\" of group dba is no role",
+        "dba=boss|\"boss\" of group dba is not a valid role",
         "dba|\"dba\" is not GROUP=ROLE",
         "=admin|\"=admin\" is not GROUP=ROLE",
         "dba=|\"dba=\" is not GROUP=ROLE",
         "dba=admin;dba=viewer|group dba is named twice",
         ";|names no group",
       })
-  void whatIsWrongIsNamed(String text, String reason) {
+  void anInvalidMappingIsRejectedWithItsReason(String text, String reason) {
     assertThatThrownBy(() -> RoleMap.parse(text)).hasMessageContaining(reason);
   }
 

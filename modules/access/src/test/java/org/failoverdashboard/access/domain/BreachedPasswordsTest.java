@@ -22,10 +22,10 @@ class BreachedPasswordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"1qaz2wsx3edc", "1QAZ2wsx3EDC", "qwerty123456", "sonyericsson"})
-  void whatWasStolenElsewhereIsFoundWhateverItsCapitals(String password) {
+  void findsBreachedPasswordsIgnoringCase(String password) {
     assertThat(BreachedPasswords.contain(password)).isTrue();
     assertThat(PasswordRules.refusal(password, "jane"))
-        .hasValueSatisfying(reason -> assertThat(reason).contains("stolen elsewhere"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("breached passwords"));
   }
 
   @ParameterizedTest

@@ -22,9 +22,9 @@ class TemporaryPasswordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT59M", "P91D", "7", "never"})
-  void whatIsNoTimeOrOutOfBoundsIsRefused(String text) {
+  void rejectsAnInvalidOrOutOfRangeLifetime(String text) {
     assertThatThrownBy(() -> TemporaryPasswords.of(Optional.of(text)))
-        .hasMessageContaining("FAILOVER_GIVEN_PASSWORD_LIFE \"" + text + "\"")
-        .hasMessageContaining("such as PT168H");
+        .hasMessageContaining("FAILOVER_TEMPORARY_PASSWORD_LIFETIME \"" + text + "\"")
+        .hasMessageContaining("to use PT168H");
   }
 }

@@ -14,7 +14,10 @@ import org.failoverdashboard.access.api.TokenKey;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 
-/** Makes key pairs, and encrypts them as wholes: the public half is as good as sealed it is. */
+/**
+ * Generates, encrypts and decrypts signing key pairs. Both halves are encrypted together, which
+ * also protects the public key from tampering.
+ */
 final class SealedPairs {
   private static final String ALGORITHM = "EC";
   private static final String CURVE = "secp256r1";
@@ -31,7 +34,8 @@ final class SealedPairs {
       generator.initialize(new ECGenParameterSpec(CURVE));
       return generator.generateKeyPair();
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no curve P-256.", missing);
+      throw new IllegalStateException(
+          "This Java runtime does not support the P-256 curve.", missing);
     }
   }
 
@@ -44,7 +48,10 @@ final class SealedPairs {
     return new SigningKeyEntity(key.id(), sealer.seal(key.id(), text), key.signsFrom());
   }
 
-  /** Empty when it was sealed under another secret key: then its tokens count for nothing here. */
+  /**
+   * Decrypts a key pair. Returns empty if it was encrypted with another secret key; its tokens are
+   * then rejected.
+   */
   Optional<TokenKey> open(SigningKeyEntity row) {
     UUID id = row.id();
     try {
@@ -63,7 +70,7 @@ final class SealedPairs {
           factory.generatePublic(new X509EncodedKeySpec(base64.decode(text.substring(dot + 1)))),
           factory.generatePrivate(new PKCS8EncodedKeySpec(base64.decode(text.substring(0, dot)))));
     } catch (GeneralSecurityException broken) {
-      throw new IllegalStateException("A key pair was sealed that is none.", broken);
+      throw new IllegalStateException("A stored signing key is not a valid key pair.", broken);
     }
   }
 }

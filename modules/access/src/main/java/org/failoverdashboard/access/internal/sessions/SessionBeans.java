@@ -26,7 +26,7 @@ import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Puts together what sessions of people need. */
+/** CDI producers for sessions and token signing keys. */
 @ApplicationScoped
 class SessionBeans {
   private static final System.Logger LOG = System.getLogger(SessionBeans.class.getName());
@@ -85,7 +85,7 @@ class SessionBeans {
     } else {
       LOG.log(
           System.Logger.Level.WARNING,
-          "FAILOVER_SECRET_KEY is not set: everybody has to sign in again after a restart.");
+          "FAILOVER_SECRET_KEY is not set: all users must sign in again after a restart.");
       new SecureRandom().nextBytes(secret);
     }
     return derived(secret);
@@ -95,13 +95,13 @@ class SessionBeans {
     return Base64.getDecoder().decode(key.strip());
   }
 
-  /** HKDF (RFC 5869): the same bytes never both encrypt passwords and make tokens. */
+  /** Derives a separate key (HKDF, RFC 5869), so that encryption and tokens never share one. */
   private static SecretKey derived(byte[] secret) {
     try {
       var parameters = HKDFParameterSpec.ofExtract().addIKM(secret).thenExpand(LABEL, KEY_BYTES);
       return KDF.getInstance("HKDF-SHA256").deriveKey("HmacSHA256", parameters);
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("This Java has no HKDF-SHA256.", missing);
+      throw new IllegalStateException("This Java runtime does not support HKDF-SHA256.", missing);
     }
   }
 }

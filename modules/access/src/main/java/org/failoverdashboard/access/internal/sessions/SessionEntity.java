@@ -32,7 +32,7 @@ public class SessionEntity {
   @Column(name = "used_at")
   private Instant usedAt = Instant.EPOCH;
 
-  /** From where it was used last, and by what; null of sessions from before this was kept. */
+  /** The IP address of the last use; null for sessions from earlier releases. */
   private @Nullable String address;
 
   private @Nullable String browser;

@@ -14,59 +14,58 @@ import org.failoverdashboard.access.api.Sessions.ProviderLogout;
 import org.failoverdashboard.access.domain.RefreshTokenUse;
 import org.jspecify.annotations.Nullable;
 
-/** Where sessions are kept; everything fails while that cannot be asked. */
+/** Storage for sessions and refresh tokens. All methods throw while the storage is unavailable. */
 interface SessionRecords {
-  /** A session that begins. */
+  /** A new session. */
   record Begun(Session session, Client client, Instant at) {}
 
-  /** What it meant that a token was shown. */
+  /** The result of presenting a refresh token. */
   record Use(Session session, RefreshTokenUse shown) {}
 
   /**
-   * @param origin null where no provider knows of it
+   * @param origin null unless the session began at an OpenID provider
    */
   void begin(Begun begun, String firstHash, @Nullable Origin origin);
 
-  /** Those not yet ended that a provider means. */
+  /** Returns the active sessions that match a provider's logout request. */
   List<Session> meant(ProviderLogout logout);
 
   /** Empty when that session did not begin at a provider. */
   Optional<String> idToken(UUID session);
 
   /**
-   * Uses up the token of that hash when it is shown for the first time; ends its session when it
-   * was replayed, or nobody used it for too long. What the time is says the clock of the records:
-   * those of two instances may differ by as much as requests at the same time do.
+   * Consumes a refresh token on its first use. Ends the session if the token was replayed or the
+   * session timed out. Uses the storage's clock, because instance clocks may differ by as much as
+   * the grace period.
    *
-   * @param client kept as where the session was used last
-   * @return empty when there is none
+   * @param client recorded as the session's last client
+   * @return empty if the token is unknown
    */
   Optional<Use> use(String hash, String nextHash, Client client);
 
-  /** Keeps that these are used now; those that were ended stay so. */
+  /** Marks these sessions as active. Ended sessions stay ended. */
   void inUse(Set<UUID> sessions);
 
-  /** Whether a token of that hash was ever given. */
+  /** Returns whether a token with this hash was issued. */
   boolean given(String hash);
 
-  /** Those of that person that go on, the newest first. */
+  /** Returns the user's active sessions, newest first. */
   List<OwnSession> of(Identity who, @Nullable UUID before, int most);
 
   /**
-   * Ends that one where it goes on and is that person's, and records that they did: both or
-   * neither.
+   * Atomically ends one of the user's active sessions and records the event.
    *
-   * @return whether there was such a session
+   * @return whether the session existed
    */
   boolean endOwn(Identity who, UUID session);
 
   void end(UUID id, Instant now);
 
-  /** Ends those that nobody used for too long. */
+  /** Ends sessions that exceeded the idle timeout. */
   void endIdle();
 
   List<UUID> endedSince(Instant from);
 
-  /** Those that came to their end before. */
+  /** Deletes sessions that expired before this time. */
   void forget(Instant before);
 }

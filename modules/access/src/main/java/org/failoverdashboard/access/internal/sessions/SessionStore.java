@@ -24,7 +24,7 @@ import org.failoverdashboard.access.internal.AccessRecorder;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions in the control database. */
+/** Stores sessions and refresh tokens in the control database. */
 @ApplicationScoped
 public class SessionStore implements SessionRecords {
   @PersistenceContext(unitName = "control")
@@ -47,7 +47,7 @@ public class SessionStore implements SessionRecords {
     }
   }
 
-  /** Where both are named the session is, and has to be the person's. */
+  /** If both a subject and a session are named, both must match. */
   @Override
   @Transactional
   public List<Session> meant(ProviderLogout logout) {
@@ -101,7 +101,7 @@ public class SessionStore implements SessionRecords {
     return entities.find(RefreshTokenEntity.class, hash) != null;
   }
 
-  /** Requests with tokens of one session come one after the other. */
+  /** The row lock serializes renewals of one session. */
   private Use used(RefreshTokenEntity token, String nextHash, Client client) {
     SessionEntity session =
         entities.find(SessionEntity.class, token.session(), LockModeType.PESSIMISTIC_WRITE);
@@ -123,7 +123,7 @@ public class SessionStore implements SessionRecords {
     return new Use(known, shown);
   }
 
-  /** By the database's clock, as of this moment and not of the transaction's beginning. */
+  /** Returns the database's current time, not the transaction's start time. */
   private Instant now() {
     Object millis =
         entities

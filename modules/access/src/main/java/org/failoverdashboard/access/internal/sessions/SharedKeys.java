@@ -16,18 +16,20 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The keys of tokens as last read from the control database, and one of this instance's own for as
- * long as none could be read. That one never leaves memory: its tokens count here alone, and end
- * with the instance.
+ * Caches and rotates the token signing keys in the control database. Until they can be read, the
+ * instance signs with an in-memory key whose tokens only this process accepts.
  */
 public final class SharedKeys implements TokenKeys {
   private static final System.Logger LOG = System.getLogger(SharedKeys.class.getName());
 
-  /** Where the keys are stored; everything fails while that cannot be asked. */
+  /** Storage for signing keys. All methods throw while the storage is unavailable. */
   interface Store {
     List<SigningKeyEntity> all();
 
-    /** Adds what the function gives for what there is, one instance at a time. */
+    /**
+     * Passes the stored keys to the function and adds its result, under a lock shared by all
+     * instances.
+     */
     void add(Function<List<SigningKeyEntity>, Optional<SigningKeyEntity>> another);
 
     void remove(Set<UUID> ids);
@@ -43,7 +45,7 @@ public final class SharedKeys implements TokenKeys {
   private volatile Instant ownCountsUntil = Instant.EPOCH;
 
   /**
-   * @param sharing whether there is a secret key to seal them with
+   * @param sharing whether a secret key is configured to encrypt the keys
    */
   SharedKeys(boolean sharing, Store store, SealedPairs pairs, Ids ids, Time time) {
     this.sharing = sharing;
@@ -54,7 +56,7 @@ public final class SharedKeys implements TokenKeys {
     this.own = new TokenKey(ids.next(), SealedPairs.random(), Instant.EPOCH);
   }
 
-  /** Reads them anew, and adds the next one when it is time. What cannot be read stays. */
+  /** Reloads the keys and adds the next one when it is due. Keeps the cached keys on failure. */
   public synchronized void refresh() {
     if (!sharing) {
       return;
@@ -69,7 +71,7 @@ public final class SharedKeys implements TokenKeys {
       shared = KeyRotation.counting(known, now);
       forget(known);
     } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "The keys of tokens cannot be read now", away);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot read the token signing keys", away);
     }
   }
 

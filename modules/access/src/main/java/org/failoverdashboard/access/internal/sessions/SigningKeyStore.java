@@ -10,10 +10,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
-/** The keys of tokens in the control database. */
+/** Stores token signing keys in the control database. */
 @ApplicationScoped
 public class SigningKeyStore implements SharedKeys.Store {
-  /** Any number that no other advisory lock of this program uses. */
+  /** Must differ from all other advisory lock ids in the control database. */
   private static final long LOCK = 0x746F_6B65_6E73L;
 
   @PersistenceContext(unitName = "control")

@@ -14,7 +14,7 @@ import org.failoverdashboard.regions.api.ControlDatabaseException;
 import org.failoverdashboard.regions.api.errors.NotInInventoryException;
 import org.jspecify.annotations.Nullable;
 
-/** Shows people their own sessions and ends them; nobody reaches anybody else's. */
+/** Lists and revokes a user's own sessions in the control database. */
 @Dependent
 final class StoredOwnSessions implements OwnSessions {
   private final SessionRecords records;
@@ -27,7 +27,7 @@ final class StoredOwnSessions implements OwnSessions {
   }
 
   /**
-   * @param reachable whether the control database answered when it was last asked
+   * @param reachable whether the control database was available at the last check
    */
   StoredOwnSessions(SessionRecords records, Sessions sessions, BooleanSupplier reachable) {
     this.records = records;
@@ -53,7 +53,7 @@ final class StoredOwnSessions implements OwnSessions {
 
   private void askable() {
     if (!reachable.getAsBoolean()) {
-      throw new ControlDatabaseException("The control database does not answer");
+      throw new ControlDatabaseException("The control database is unavailable");
     }
   }
 }

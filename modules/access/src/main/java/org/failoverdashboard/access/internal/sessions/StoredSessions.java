@@ -29,11 +29,11 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of people; those that were ended are known from memory. */
+/** Manages user sessions in the control database and caches revocations in memory. */
 public final class StoredSessions implements Sessions {
   private static final System.Logger LOG = System.getLogger(StoredSessions.class.getName());
 
-  /** What other instances wrote may be seen that much later. */
+  /** How late a write by another instance may become visible. */
   private static final Duration LATE = Duration.ofMinutes(1);
 
   private static final int MOST_REFUSED = 10_000;
@@ -48,22 +48,22 @@ public final class StoredSessions implements Sessions {
   private final Ids ids;
   private final Time time;
 
-  /** For each whether it still has to be stored. */
+  /** Revoked sessions. The value is true until the revocation is stored. */
   private final Cache<UUID, Boolean> ended;
 
   /**
-   * By their hashes, tokens that are good no more and never will be: whoever shows one again and
-   * again keeps the control database busy no longer.
+   * Hashes of permanently invalid tokens, so that repeated attempts do not load the control
+   * database.
    */
   private final Cache<String, Boolean> refused;
 
   private Instant readUntil = Instant.EPOCH;
 
   /**
-   * @param reachable whether the control database answered when it was last asked
-   * @param key by which refresh tokens are made, the same at every instance
-   * @param previous whose tokens count as well, while the key is replaced: other instances may
-   *     still make them, or make them already
+   * @param reachable whether the control database was available at the last check
+   * @param key derives refresh tokens; the same on all instances
+   * @param previous also accepted during a secret key rotation, while other instances may be using
+   *     it
    */
   StoredSessions(
       SessionRecords records,
@@ -95,7 +95,7 @@ public final class StoredSessions implements Sessions {
   public Renewal.Renewed begin(Identity person, Client client) {
     SessionRecords.Begun begun = begun(person, LIFE, client);
     RefreshToken first = RefreshToken.first(random, key);
-    asked("A session is not stored", () -> records.begin(begun, first.hash(), null));
+    asked("Cannot store a new session", () -> records.begin(begun, first.hash(), null));
     return new Renewal.Renewed(begun.session(), first.text());
   }
 
@@ -127,14 +127,14 @@ public final class StoredSessions implements Sessions {
   public Optional<String> idToken(UUID session) {
     List<String> found = new ArrayList<>();
     asked(
-        "What a session began with cannot be read",
+        "Cannot read the ID token of a session",
         () -> records.idToken(session).ifPresent(found::add));
     return found.stream().findFirst();
   }
 
   private void askable() {
     if (!reachable.getAsBoolean()) {
-      throw new ControlDatabaseException("The control database does not answer");
+      throw new ControlDatabaseException("The control database is unavailable");
     }
   }
 
@@ -157,7 +157,7 @@ public final class StoredSessions implements Sessions {
           .map(use -> renewed(use, shown, next, client.address()))
           .orElseGet(Renewal.Refused::new);
     } catch (RuntimeException away) {
-      LOG.log(System.Logger.Level.DEBUG, "A session cannot be renewed now", away);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot renew a session", away);
       return new Renewal.Away();
     }
   }
@@ -181,7 +181,7 @@ public final class StoredSessions implements Sessions {
     };
   }
 
-  /** While the key is replaced, the instance that was asked first may have had the other one. */
+  /** During a key rotation, the instance that handled the first use may have used the other key. */
   private RefreshToken given(RefreshToken shown, RefreshToken next) {
     return previous.filter(other -> !records.given(next.hash())).map(shown::next).orElse(next);
   }
@@ -194,18 +194,18 @@ public final class StoredSessions implements Sessions {
         time.now(),
         Actor.person(session.person()),
         null,
-        "A used refresh token of "
+        "A refresh token of "
             + session.person()
-            + " came again from "
+            + " was reused from "
             + address
-            + ": somebody else may have it, so the session was ended",
+            + ". It may have been stolen, so the session was ended",
         Map.of("person", session.person(), "address", address));
   }
 
   @Override
   public void inUse(Set<UUID> sessions) {
     if (!sessions.isEmpty()) {
-      asked("That sessions are used is not kept", () -> records.inUse(sessions));
+      asked("Cannot store session activity", () -> records.inUse(sessions));
     }
   }
 
@@ -220,13 +220,13 @@ public final class StoredSessions implements Sessions {
     return ended.getIfPresent(session) != null;
   }
 
-  /** Reads what other instances ended, and writes what could not be written before. */
+  /** Loads revocations by other instances and stores pending local ones. */
   public synchronized void refresh() {
     Instant from = readUntil.equals(Instant.EPOCH) ? readUntil : readUntil.minus(LATE);
     Instant now = time.now();
     boolean read =
         asked(
-            "Ended sessions cannot be read now",
+            "Cannot read revoked sessions",
             () -> records.endedSince(from).forEach(id -> ended.asMap().putIfAbsent(id, false)));
     if (read) {
       readUntil = now;
@@ -234,10 +234,10 @@ public final class StoredSessions implements Sessions {
     }
   }
 
-  /** Ends those that nobody used for too long, and deletes those that are over. */
+  /** Ends idle sessions and deletes expired ones. */
   public void tidyUp() {
-    asked("Sessions that nobody uses cannot be ended now", records::endIdle);
-    asked("Old sessions cannot be deleted now", () -> records.forget(time.now()));
+    asked("Cannot end idle sessions", records::endIdle);
+    asked("Cannot delete expired sessions", () -> records.forget(time.now()));
   }
 
   private void keepEnded() {
@@ -246,7 +246,7 @@ public final class StoredSessions implements Sessions {
         .forEach((id, unstored) -> {
           if (unstored) {
             asked(
-                "The end of a session is not stored",
+                "Cannot store a session revocation",
                 () -> {
                   records.end(id, time.now());
                   ended.put(id, false);
