@@ -137,7 +137,7 @@ final class KubernetesIT {
       throws IOException {
     program.publish(term, primary);
     assertThat(Stream.of(services.follow(), services.follow()).flatMap(List::stream))
-        .allMatch(news -> news.startsWith("postgres-billing leads to " + primary));
+        .allMatch(news -> news.startsWith("postgres-billing routes to " + primary));
     run("kubectl -n failover get service postgres-billing");
     return run(
         "kubectl -n failover get endpointslice postgres-billing"

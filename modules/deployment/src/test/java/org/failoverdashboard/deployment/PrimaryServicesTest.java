@@ -41,7 +41,7 @@ final class PrimaryServicesTest {
 
     program.publish(7, "billing-fra");
     assertThat(services.follow())
-        .containsExactly("postgres-billing leads to billing-fra (10.1.0.4, port 5433)");
+        .containsExactly("postgres-billing routes to billing-fra (10.1.0.4, port 5433)");
     assertThat(services.follow()).isEmpty();
     assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
 
@@ -108,7 +108,8 @@ final class PrimaryServicesTest {
     assertThat(services.follow())
         .singleElement()
         .asString()
-        .startsWith("The program does not say where the primaries are: ");
+        .startsWith("Cannot get the current primaries from Failover Dashboard: ")
+        .doesNotEndWith("null");
     assertThat(leadsTo()).isEqualTo("10.1.0.4 5433");
   }
 

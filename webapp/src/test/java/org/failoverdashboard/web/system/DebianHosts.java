@@ -100,7 +100,7 @@ final class DebianHosts implements AutoCloseable {
         () -> {
           String text = Files.readString(said);
           assertThat(started.isAlive()).as(text).isTrue();
-          return text.contains("is ready:") && text.contains("Ctrl-C ends");
+          return text.contains("is ready:") && text.contains("Ctrl-C stops");
         });
   }
 

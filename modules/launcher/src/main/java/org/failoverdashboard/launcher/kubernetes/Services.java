@@ -116,7 +116,7 @@ public final class Services {
         }
       }
     } catch (IOException away) {
-      news.add("Cannot get the current primaries from Failover Dashboard: " + away.getMessage());
+      news.add("Cannot get the current primaries from Failover Dashboard: " + away);
     }
     return news;
   }
