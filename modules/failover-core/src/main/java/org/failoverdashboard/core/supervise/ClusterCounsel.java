@@ -14,9 +14,13 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Answers a failover from what is seen of its cluster now. */
+/**
+ * Gives a running failover the current vetoes, leadership and node health of its cluster.
+ */
 final class ClusterCounsel implements Counsel {
-  /** Other observers learn within a second or so whom their votes are asked about. */
+  /**
+ * Allows for other instances, which need about a second to learn which node to vote on.
+ */
   private static final Duration INQUEST = Duration.ofSeconds(5);
 
   /** How long to wait for the witnesses' answers before asking again. */
@@ -110,7 +114,9 @@ final class ClusterCounsel implements Counsel {
     };
   }
 
-  /** As many observers say so as the policy asks for. */
+  /**
+ * Returns whether as many instances confirm the failure as the policy requires.
+ */
   boolean agreed(ClusterObserved seen) {
     long agreeing = situation.votes(seen).stream().filter(Vote::saysDead).count();
     return agreeing >= situation.observersRequired(seen);

@@ -29,35 +29,42 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
-/** Brings records and servers together where they differ about who is the primary. */
+/**
+ * Reconciles the published primary with the servers: it adopts a new primary, fences a stray one, and restores writes.
+ */
 public final class Corrections {
-  /** How long to wait for what a fenced node says of itself. */
+  /**
+ * The timeout for probing a node after a change.
+ */
   private static final Duration TESTIMONY = Duration.ofMillis(400);
 
-  /** A server takes its settings up at once; one that is busy may need a moment. */
+  /**
+ * How long a busy server may take to apply new settings.
+ */
   private static final Duration TAKEN_UP = Duration.ofSeconds(5);
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
 
-  /** A value of {@code synchronous_standby_names} by which nobody can tell who holds a commit. */
+  /**
+ * A {@code synchronous_standby_names} value that does not identify which standby holds a commit.
+ */
   private static final String ANYBODY = "ANY 1 (*)";
 
   /**
-   * A switchover goes on for 45 s at most until its target was told to leave recovery, were each
-   * step as slow as it may be ({@code Switchover}, {@link Patience}). So whoever has the control
-   * database, and is merely out of sight with it, is not in the middle of one after this time.
-   */
+ * A switchover promotes its target within 45 s at worst ({@link Patience}). After this time, no instance that can still reach the control database is in the middle of one.
+ */
   private static final Duration ABANDONED = Duration.ofMinutes(1);
 
-  /** Far more than passes between two considerations, also while servers are asked in vain. */
+  /**
+ * A gap between two decisions that restarts the wait. It is far above the normal interval.
+ */
   private static final Duration BREAK = Duration.ofSeconds(10);
 
   /**
-   * A primary without writers while nobody could record anything.
-   *
-   * @param term of the switchover that took them
-   * @param untilNanos when that was seen last
-   */
+ * A period in which the primary was quiesced and the control database unavailable.
+ * @param term the term of the switchover
+ * @param untilNanos when this was last observed
+ */
   private record Left(long term, long sinceNanos, long untilNanos) {
     Left until(long nanos) {
       return new Left(term, sinceNanos, nanos);
@@ -69,7 +76,9 @@ public final class Corrections {
   private final SupervisedCluster state;
   private final RetryTimer retry;
 
-  /** The order of which it was told for whom commits waited: a second try finds that changed. */
+  /**
+ * The operation whose previous setting was recorded. A retry would see the changed setting.
+ */
   private @Nullable UUID toldAlone;
 
   private @Nullable Left left;
@@ -81,7 +90,9 @@ public final class Corrections {
     this.retry = state.retry();
   }
 
-  /** Publishes the node that takes writes; false when that was not done. */
+  /**
+ * Publishes the node that accepts writes, and returns whether that succeeded.
+ */
   public boolean adopt(Snapshot snapshot, Decision decision, long token) {
     if (!means.leadership().leading() || retry.tooSoon() || decision.subject() == null) {
       return false;
@@ -90,12 +101,9 @@ public final class Corrections {
   }
 
   /**
-   * Publishes the node that a person named, and fences whoever takes writes beside it. One that a
-   * switchover left without writers gets them back, though another was promoted meanwhile and is
-   * silent. It is told as done once all was tried: whoever cannot be fenced is told by the rules.
-   *
-   * @param fences false where somebody else acts on the servers
-   */
+ * Publishes the node that a user named, fences other writable nodes, and unfences the named node. The operation completes even if fencing fails; the rules report that separately.
+ * @param fences false for a monitor-only cluster
+ */
   void adopt(PlacedOrder ordered, Snapshot snapshot, Decision decision, boolean fences, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
@@ -122,12 +130,14 @@ public final class Corrections {
       means.records().answer(ordered, decision, token);
     } catch (ServerException | LedgerException error) {
       means.errors().failed("complete the adoption", error);
-      // It stays recorded as waiting, and to do the same again does no harm.
+      // The operation stays pending, and is safe to repeat.
       retry.backOff();
     }
   }
 
-  /** One that could not be fenced still takes writes: the rules say so, and nobody else is let. */
+  /**
+ * Returns whether no node accepts writes, so that unfencing creates no second writer.
+ */
   private boolean writesNowhere(Cluster cluster) {
     return means.watches().cluster(cluster.id()).stream()
         .map(seen -> seen.observations().nodes())
@@ -157,10 +167,8 @@ public final class Corrections {
   }
 
   /**
-   * Gives the primary its writers back. It is named once more before, in a term of its own: what is
-   * done for any earlier one is recorded no more. Whoever undid the switchover may have given them
-   * back since the primary was seen without: so it is looked at first.
-   */
+ * Restores writes on a quiesced primary. It probes first, because a rollback may already have done so, and starts a new term, which invalidates steps of earlier terms.
+ */
   void release(Snapshot snapshot, Decision decision, long token) throws InterruptedException {
     if (!means.leadership().leading()) {
       releaseUnrecorded(snapshot);
@@ -187,12 +195,8 @@ public final class Corrections {
   }
 
   /**
-   * Gives a primary its writers back where the control database was lost with whoever led the
-   * switchover. First each standby has to stream: nobody promotes one that has an upstream ({@link
-   * Servers#promote}), and one that was told to leave recovery before does not connect again. No
-   * record is made: whoever leads when the database is back finds the switchover undone, and ends
-   * it.
-   */
+ * Restores writes after both the control database and the switchover's instance were lost. Every standby must stream first, which proves that none is being promoted ({@link Servers#promote}). Nothing is recorded: the next leader instance detects the rollback and ends the switchover.
+ */
   private void releaseUnrecorded(Snapshot snapshot) throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     OptionalLong term = termOfQuiescing(seen.cluster().id());
@@ -219,14 +223,16 @@ public final class Corrections {
         retry.reset();
       } catch (ServerException error) {
         means.errors().failed("restore writes on the primary", error);
-        // It is tried again.
+        // The next decision retries.
       }
       means.watches().look(seen.cluster().id(), List.of(primary), TESTIMONY);
     }
     left = now.until(means.time().nanoTime());
   }
 
-  /** Since when that switchover has left the primary so, without a break. */
+  /**
+ * Returns the uninterrupted period for which this switchover has left the primary quiesced.
+ */
   private Left left(long term) {
     long now = means.time().nanoTime();
     Left before = left;
@@ -235,7 +241,9 @@ public final class Corrections {
         : new Left(term, now, now);
   }
 
-  /** A copy of the primary: at its address may be another cluster's server by now. */
+  /**
+ * Also checks the system identifier, because the address may now belong to another cluster.
+ */
   private static boolean isCut(NodeObservations standby, ClusterObservations seen) {
     Optional<String> database =
         seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::systemIdentifier);
@@ -268,13 +276,9 @@ public final class Corrections {
   }
 
   /**
-   * Lets a primary confirm commits that no standby holds. Any receiver is let count first, until
-   * that is seen: were the primary lost in that very moment, nobody would take what a standby holds
-   * for all that was confirmed.
-   *
-   * <p>For whom commits wait is told before it is changed: it has to be set again by a person, and
-   * nobody could read it any more when a step fails.
-   */
+ * Lets the primary acknowledge commits without a standby. It first sets and observes {@link #ANYBODY}, so that a failover at that moment is not considered lossless.
+ * <p>The previous setting is recorded first, because a user must restore it later.
+ */
   void commitAlone(PlacedOrder ordered, Snapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
@@ -293,7 +297,7 @@ public final class Corrections {
               "cluster.commits_alone",
               ordered.by(),
               state.current(),
-              "%s: %s; until now they wait for %s"
+              "%s: %s; the previous synchronous_standby_names was %s"
                   .formatted(ordered.reason(), decision.reason(), before),
               Map.of("node", primary.name(), "instead_of", before));
     }
@@ -305,15 +309,14 @@ public final class Corrections {
       means.records().answer(ordered, decision, token);
     } catch (ServerException | LedgerException error) {
       means.errors().failed("disable synchronous replication", error);
-      // It stays recorded as waiting, and comes again when orders are read. No hesitation: the
-      // primary may have just died, and its failover would wait for that.
+      // The operation stays pending. Do not back off: the primary may have just failed, and
+// that would delay its failover.
     }
   }
 
   /**
-   * Changes for whom commits wait, and returns once that was seen. A primary that answers no more
-   * is not waited for: this thread is the one that would replace it.
-   */
+ * Changes {@code synchronous_standby_names} and waits until a probe shows it. It stops if the primary fails, because this thread must run the failover.
+ */
   private void await(Cluster cluster, Node primary, String before, String names)
       throws ServerException, InterruptedException {
     means.servers().await(primary, before, names);
@@ -324,14 +327,16 @@ public final class Corrections {
         return;
       }
       if (seen == null || means.time().nanoTime() - begun >= TAKEN_UP.toNanos()) {
-        throw new ServerException(false, primary.name() + " does not take up its new settings");
+        throw new ServerException(false, primary.name() + " did not apply its new settings");
       }
       means.watches().look(cluster.id(), List.of(primary), TESTIMONY);
       means.time().sleep(BETWEEN_LOOKS);
     }
   }
 
-  /** Whether it is quiesced for a switchover that this installation has undone. */
+  /**
+ * Returns whether the primary is quiesced for a switchover that this installation rolled back.
+ */
   boolean undone(ClusterId cluster) {
     OptionalLong term = termOfQuiescing(cluster);
     try {
@@ -342,14 +347,18 @@ public final class Corrections {
     }
   }
 
-  /** Empty when the primary takes writes, or is quiesced by nobody we know. */
+  /**
+ * Returns the term of the switchover that quiesced the primary, if any.
+ */
   private OptionalLong termOfQuiescing(ClusterId cluster) {
     return published(cluster).filter(ServerState::readOnly).stream()
         .flatMapToLong(state -> WaitForNobody.termOf(state.synchronousStandbyNames()).stream())
         .findFirst();
   }
 
-  /** What the published primary said last. */
+  /**
+ * Returns the published primary's current state.
+ */
   private Optional<ServerState> published(ClusterId cluster) {
     return means
         .watches()
@@ -404,12 +413,14 @@ public final class Corrections {
     means.watches().look(cluster.id(), List.of(stray), TESTIMONY);
   }
 
-  /** Whoever was paused between the record and the effect records again, and may not any more. */
+  /**
+ * Records the intent, and throws if it is already too old to act on.
+ */
   private void intendFence(Cluster cluster, Node stray, long token) throws LedgerException {
     long before = means.time().nanoTime();
     means.records().intendFence(cluster, stray, token);
     if (means.time().nanoTime() - before >= means.patience().intent().toNanos()) {
-      throw new LedgerException(UNAVAILABLE, "the control database is too slow to act by");
+      throw new LedgerException(UNAVAILABLE, "the control database responded too slowly to act safely");
     }
   }
 }

@@ -30,22 +30,20 @@ import org.failoverdashboard.regions.api.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Points standbys that lost the published primary to it, beside whatever else is considered, and
- * says what to do where that is not safe.
- *
- * <p>Invariants: one thread calls this. Whoever begins to change who leads ends it first, so that
- * nothing is pointed anywhere while standbys are cut.
+ * Repoints standbys that have lost the published primary, in the background. If that is unsafe, it records what an operator must do.
+ * <p>Invariants: only the supervisor thread calls it. {@link #leave} precedes any change of primary, so no standby is repointed while a failover detaches them.
  */
 final class Followers {
   /**
-   * A standby that has just started connects within that. One that is left to an old primary for
-   * longer may be fed by it, should that one return.
-   */
+ * Enough for a restarted standby to connect. With a longer wait, it could stream from a returning former primary.
+ */
   private static final Duration CALM = Duration.ofMillis(300);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
-  /** So long it may take to replay what it has, and to connect. */
+  /**
+ * How long a standby may take to replay its WAL and connect.
+ */
   private static final Duration STREAMS = Duration.ofSeconds(10);
 
   private record Attempts(long count, long nextNanos) {}
@@ -54,24 +52,26 @@ final class Followers {
   private final Situation situation;
   private final Map<NodeId, Attempts> attempts = new HashMap<>();
 
-  /** What was said last of each: it is not said again and again. */
+  /**
+ * The last message per node, to suppress duplicates.
+ */
   private final Map<NodeId, String> told = new ConcurrentHashMap<>();
 
   private final Set<NodeId> pointing = ConcurrentHashMap.newKeySet();
 
   /**
-   * Cascades that stay as they are, and whoever followed the primary itself, so that it may become
-   * one; with the term for which that was found.
-   */
+ * Standbys whose upstream is intentional, with the term in which that was checked.
+ */
   private final Map<NodeId, Long> meant = new ConcurrentHashMap<>();
 
-  /** Cascades that are to be turned, until they are: that it was begun is recorded before. */
+  /**
+ * Cascading standbys still to be repointed. Kept here, because the stored intent hides them.
+ */
   private final Set<NodeId> missed = ConcurrentHashMap.newKeySet();
 
   /**
-   * Those that were found turned to the primary, or to a standby that streams, and have had their
-   * time to connect since.
-   */
+ * Standbys with a valid upstream that were already given time to connect.
+ */
   private final Set<NodeId> connecting = ConcurrentHashMap.newKeySet();
 
   private Together.@Nullable Pending<Node> work;
@@ -82,10 +82,9 @@ final class Followers {
   }
 
   /**
-   * Begins what is due, and returns at once.
-   *
-   * @return whether any standby is lost, so that this is to be called again
-   */
+ * Starts the repoint tasks that are due, without blocking.
+ * @return whether any standby still needs attention
+ */
   boolean tend(ClusterObservations seen, long token) {
     List<LostStandby> lost =
         Stream.concat(
@@ -124,11 +123,9 @@ final class Followers {
   }
 
   /**
-   * Gives standbys that were left cut their upstream back while the primary is lost. Nobody who has
-   * one is promoted ({@link Servers#promote}), and on one that leaves recovery it has no effect.
-   *
-   * @return whether all have it
-   */
+ * Restores the upstream of detached standbys while the primary is down. A standby with an upstream is never promoted ({@link Servers#promote}), and one that is leaving recovery ignores it.
+ * @return whether all were reattached
+ */
   boolean reattach(ClusterObservations seen, long token) {
     NodeObservations primary = seen.primary().orElseThrow();
     int attached = 0;
@@ -137,7 +134,7 @@ final class Followers {
       try {
         String upstream = intend(seen.cluster(), standby.node(), token);
         if (upstream.isEmpty()) {
-          throw new ServerException(false, "nobody knows what it streamed from");
+          throw new ServerException(false, "its previous upstream is unknown");
         }
         HostPort address = primary.node().replicationAddress();
         means.servers().restore(standby.node(), ConnectionString.leading(upstream, address));
@@ -146,7 +143,7 @@ final class Followers {
         tell(
             left,
             "node.follow_failed",
-            "%s has no upstream, and cannot bear witness of %s: %s; set primary_conninfo there"
+            "%s has no upstream and cannot act as a witness for %s: %s; set primary_conninfo on the standby"
                 .formatted(standby.node().name(), primary.node().name(), failed.reason()));
       } catch (LedgerException error) {
         means.errors().failed("reattach a standby", error);
@@ -168,7 +165,9 @@ final class Followers {
     return Objects.equals(meant.get(standby.id()), cluster.term());
   }
 
-  /** Nothing is done any more, nor will be, when this returns. */
+  /**
+ * Cancels all repoint tasks and waits for them to stop.
+ */
   void leave() throws InterruptedException {
     if (work != null) {
       work.cancel();
@@ -202,11 +201,11 @@ final class Followers {
       }
       Servers.Upstream found = means.servers().upstream(node);
       if (!found.database().equals(lost.database())) {
-        return node; // Since it was looked at its address serves another cluster.
+        return node; // The address has belonged to another cluster since the last probe.
       }
       String upstream = found.connection();
-      // One that is turned to it tries by itself: at first it may be about to connect, and once it
-      // was turned in vain only its log says more.
+      // A standby that already points to the primary retries on its own. It may be about to
+// connect, and repointing it a second time would not help.
       boolean turned =
           leadsTo(upstream, primary) && (connecting.add(node.id()) || told.containsKey(node.id()));
       if (!turned && isMisled(lost, upstream)) {
@@ -220,14 +219,16 @@ final class Followers {
               .formatted(node.name(), primary.name(), failed.reason(), why(lost)));
     } catch (LedgerException error) {
       means.errors().failed("repoint a standby", error);
-      // Another leads, or the database is away: whoever leads then looks at it anew.
+      // The leader instance retries.
     } finally {
       pointing.remove(node.id());
     }
     return node;
   }
 
-  /** A cascade that was left behind may be about to connect when that is seen first. */
+  /**
+ * Gives a cascading standby one more round to connect before it counts as misdirected.
+ */
   private boolean isMisled(LostStandby lost, String upstream) {
     if (lost.feeder().isPresent() || upstream.isEmpty() || lost.isAstray(Set.of())) {
       return true;
@@ -237,20 +238,21 @@ final class Followers {
         && !(lost.isCascade(way) && connecting.add(lost.node().id()));
   }
 
-  /** It asks for more once it has replayed what it holds, and its log says nothing until then. */
+  /**
+ * A standby connects only after replaying its local WAL, and logs no error until then.
+ */
   private static String why(LostStandby lost) {
     return lost.standby()
         .current()
         .map(ServerState::recovery)
         .map(Recovery::heldUpBy)
-        .map(holding -> "it replays what it holds first: " + holding)
-        .orElseGet(() -> "the log of its server on " + lost.node().address().host() + " says why");
+        .map(holding -> "it must replay its local WAL first: " + holding)
+        .orElseGet(() -> "check the PostgreSQL log on " + lost.node().address().host() + " for the cause");
   }
 
   /**
-   * Whoever is there when the primary changes is turned to the new one. So is, once, whoever was
-   * away and went on with the old one, which feeds it as a standby now.
-   */
+ * Returns whether a standby cascades from a former primary only because it missed the failover.
+ */
   private boolean missedReplacement(LostStandby cascade, Node feeder) throws LedgerException {
     Cluster cluster = cascade.cluster().cluster();
     NodeId node = cascade.node().id();
@@ -265,9 +267,8 @@ final class Followers {
   }
 
   /**
-   * Whoever follows the primary itself missed nothing, though people may have turned it, whom no
-   * record knows: should they make it a cascade of an old primary later, it stays one.
-   */
+ * Records that a standby follows the primary directly, possibly after a manual change. A cascade that a user sets up later is then left alone.
+ */
   private Node remember(LostStandby direct, long token) {
     Cluster cluster = direct.cluster().cluster();
     Node node = direct.node();
@@ -282,7 +283,7 @@ final class Followers {
       meant.put(node.id(), cluster.term());
     } catch (LedgerException error) {
       means.errors().failed("record a standby's upstream", error);
-      // It is looked at again.
+      // The next decision retries.
     } finally {
       pointing.remove(node.id());
     }
@@ -302,18 +303,18 @@ final class Followers {
     Set<Integer> ambiguous = means.records().ambiguousTimelines(cluster.id());
     boolean spare = lost.isSpare(means.records().timelinesLeftWhole(cluster.id()));
     if (lost.isAstray(ambiguous) && spare) {
-      return; // A server has to be made anew on its host: see Rejoiner.
+      return; // The standby must be rebuilt on its host: see Rejoiner.
     }
     Optional<String> obstacle = lost.obstacle(ambiguous);
     Optional<Node> feeder = lost.feeder();
     if (obstacle.isPresent() && feeder.isPresent()) {
-      return; // It lacks nothing where it is.
+      return; // It receives all WAL from its current upstream.
     }
     if (obstacle.isPresent()) {
       tell(
           lost,
           "node.rejoin_needed",
-          "%s cannot follow %s: %s. It may hold acknowledged rows that %s lacks: copy its data directory or dump them first, then make it a standby anew on its host %s, by pg_rewind or a new copy"
+          "%s cannot follow %s: %s. It may hold acknowledged rows that %s lacks. Copy its data directory or dump those rows first. Then rebuild it as a standby on host %s with pg_rewind or a new base backup"
               .formatted(
                   node.name(),
                   primary.name(),
@@ -332,19 +333,21 @@ final class Followers {
         "node.follows_again",
         feeder
             .map(old ->
-                "%s was away when %s was replaced, and was pointed from there to %s"
+                "%s was unavailable when %s was replaced, and was repointed to %s"
                     .formatted(node.name(), old.name(), primary.name()))
             .orElse(
-                "%s had lost the primary, and was pointed to %s: it streams from there"
+                "%s had lost its connection to the primary, and now streams from %s"
                     .formatted(node.name(), primary.name())));
   }
 
-  /** Whoever was paused between the record and the effect leaves it to the next attempt. */
+  /**
+ * Records the intent, and throws if it is already too old to act on.
+ */
   private String intend(Cluster cluster, Node node, long token) throws LedgerException {
     long before = means.time().nanoTime();
     String upstream = means.records().intendFollow(cluster, node, token);
     if (means.time().nanoTime() - before >= means.patience().intent().toNanos()) {
-      throw new LedgerException(UNAVAILABLE, "the control database is too slow to act by");
+      throw new LedgerException(UNAVAILABLE, "the control database responded too slowly to act safely");
     }
     return upstream;
   }

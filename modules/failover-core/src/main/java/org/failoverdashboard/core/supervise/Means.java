@@ -17,7 +17,9 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** What the supervision of one cluster sees and acts with: every way out of the pure core. */
+/**
+ * The dependencies through which a cluster's supervisor performs all I/O.
+ */
 public record Means(
     ClusterWatches watches,
     Records records,
@@ -44,7 +46,9 @@ public record Means(
     void failed(String action, Exception error);
   }
 
-  /** Of clusters that no Patroni decides about. */
+  /**
+ * Creates a context without Patroni or error reporting, for tests and the simulation.
+ */
   public Means(
       ClusterWatches watches,
       Records records,

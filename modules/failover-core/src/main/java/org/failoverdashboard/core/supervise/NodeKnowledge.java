@@ -10,7 +10,9 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/** What this observer has seen of a cluster's nodes, as far as acting on them needs it. */
+/**
+ * Provides the observed node state that server operations need.
+ */
 public final class NodeKnowledge {
   private final ClusterWatches watches;
   private final ClusterId cluster;
@@ -20,22 +22,23 @@ public final class NodeKnowledge {
     this.cluster = cluster;
   }
 
-  /** Whether there is proof by now that nobody can use a node. */
+  /**
+ * Returns whether the node is confirmed down.
+ */
   public boolean gone(Node node) {
     return seen(node, NodeKnowledge::refuses, false);
   }
 
   /**
-   * The highest timeline a node was ever seen on: once its receiver is gone, a standby itself may
-   * tell only the one of its last restart point. 0 when it was never seen.
-   */
+ * Returns the node's last known timeline, or 0. Without a WAL receiver, a standby may report only the timeline of its last restartpoint.
+ */
   public int timeline(Node node) {
     return seen(node, known -> known.lastKnown().map(ServerState::timeline).orElse(0), 0);
   }
 
   /**
-   * The least that a standby must hold, by what it said itself and what its primary heard of it.
-   */
+ * Returns the minimum WAL position of a standby, from its own and its primary's reports.
+ */
   public Lsn heldBefore(Node node) {
     return watches
         .cluster(cluster)
@@ -53,7 +56,9 @@ public final class NodeKnowledge {
         .orElse(otherwise);
   }
 
-  /** Whether it failed in a way that proves at once that nobody can use it. */
+  /**
+ * Returns whether the node's failure is immediate proof that it is down.
+ */
   static boolean refuses(NodeObservations node) {
     return node.failure()
         .filter(failure -> failure.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)

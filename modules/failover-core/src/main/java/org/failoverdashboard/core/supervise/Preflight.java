@@ -4,9 +4,13 @@ import org.failoverdashboard.core.api.Readiness;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/** Tries what would have to be done, without doing it. */
+/**
+ * Provides the readiness checks that run before any server is changed.
+ */
 public interface Preflight {
-  /** Nothing is ever in the way. */
+  /**
+ * Always reports ready.
+ */
   Preflight NONE =
       new Preflight() {
         @Override
@@ -20,35 +24,40 @@ public interface Preflight {
         }
       };
 
-  /** What was found last; answered from memory. */
+  /**
+ * Returns the cached result.
+ */
   Readiness lately(ClusterId cluster);
 
   /**
-   * What was found a short while ago: looks at the servers that answer where nobody did, as after a
-   * start. Asked before anything is changed there, since somebody else may act on them.
-   */
+ * Returns a recent result, and queries the servers if there is none. Call this before changing a server, because another manager may control it.
+ */
   default Readiness before(ClusterObserved seen) throws InterruptedException {
     return lately(seen.observations().cluster().id());
   }
 
   /**
-   * Leaves on the servers that this installation acts there, before something ordered is done:
-   * where it does nothing by itself, no other one would know.
-   *
-   * @return what is found then: somebody else may have been faster
-   */
+ * Writes this installation's ownership marker before a requested operation.
+ * @return the result afterwards; another installation may have been faster
+ */
   default Readiness hold(ClusterObserved seen) throws InterruptedException {
     return now(seen);
   }
 
-  /** Whether that stands there, and no other installation's; answered from memory. */
+  /**
+ * Returns from the cache whether only this installation's marker is present.
+ */
   default boolean heldHere(ClusterId cluster) {
     return true;
   }
 
-  /** What was found is out of date, and is not gone by any more. */
+  /**
+ * Invalidates the cached result.
+ */
   default void forget(ClusterId cluster) {}
 
-  /** What is found now: the servers are asked, unless they were a moment ago. */
+  /**
+ * Queries the servers, unless that was done a moment ago.
+ */
   Readiness now(ClusterObserved seen) throws InterruptedException;
 }

@@ -12,16 +12,15 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * What is seen of a node that was promoted and is not published yet: the same as of a primary.
- *
- * <p>Its followers may never have streamed from it, so that they cannot bear witness of its
- * silence. That it refuses connections is proof all the same, as long as some other node answers,
- * which shows that it is not this observer that is cut off, and none of them streams from it.
+ * Diagnoses a promoted node that is not yet published as the primary.
+ * <p>The standbys may never have streamed from it, so they cannot confirm a timeout. A refused connection is still proof if no standby streams from it and another node responds, which shows that this instance is not isolated.
  */
 public final class PromotedNode {
   private PromotedNode() {}
 
-  /** What is seen, were that node the primary. */
+  /**
+ * Returns the observations and diagnosis with this node as the primary.
+ */
   public static ClusterObserved seen(ClusterWatches watches, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
     Diagnosis diagnosis = watches.diagnosisOf(then);

@@ -43,16 +43,16 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loss of a primary, a whole failover and a switchover, with pretended servers and records, and
- * an incident that nobody hears of: nothing of it runs for the first time when it counts, and
- * nothing outside is touched.
+ * Warms up the failover and switchover code against stub servers, so that a real failover does not wait for class loading. It has no side effects.
  */
 final class Rehearsal {
-  private static final UUID NOBODYS = new UUID(0, 0);
+  private static final UUID NO_ID = new UUID(0, 0);
 
   private Rehearsal() {}
 
-  /** All that comes before the claim: the witnesses, the rules, the turn, the incident. */
+  /**
+ * Runs everything before the claim: diagnosis, rules, queue and incident.
+ */
   static void ofLoss(Snapshot snapshot, ClusterWatches watches, Time time) {
     ClusterObservations lost = snapshot.observations();
     for (NodeObservations node : snapshot.observations().nodes()) {
@@ -77,9 +77,9 @@ final class Rehearsal {
   }
 
   private static OpenIncident incident(Time time) {
-    EventEmitter unheard = new EventEmitter(_ -> {}, () -> NOBODYS, time);
+    EventEmitter unheard = new EventEmitter(_ -> {}, () -> NO_ID, time);
     return new OpenIncident(
-        NOBODYS, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
+        NO_ID, "", "", "", OptionalLong.of(time.nanoTime()), Actor.rule("rehearsal"), unheard);
   }
 
   /** Ends as a failover would end whose every step succeeds. */
@@ -101,7 +101,7 @@ final class Rehearsal {
   }
 
   private static Claim claim(Electorate electorate, @Nullable NodeId target) {
-    return new Claim(NOBODYS, NOBODYS, 0, electorate, 0, target);
+    return new Claim(NO_ID, NO_ID, 0, electorate, 0, target);
   }
 
   private static Failover failover(Claim claim, Servers servers, Together together, Time time) {

@@ -32,31 +32,41 @@ import org.failoverdashboard.regions.api.policy.Response;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes on with a failover that another observer, or this one before, has begun.
- *
- * <p>Invariant: before a promotion was intended, what forbids a promotion forbids it here too, and
- * the silence of standbys that were cut proves nothing: it is our own doing. Once it was intended
- * it is finished, unless the servers show that it never came and that the cluster goes on without
- * it.
+ * Resumes a failover or switchover that was interrupted, on this or another instance.
+ * <p>Invariant: until a promotion intent is recorded, every guard still applies, and detached standbys are no evidence that the primary has failed. After the intent, the promotion is finished, unless the servers show that it never happened and the cluster continued without it.
  */
 final class Resumption {
-  /** How long after the silence limit the witnesses that are left may take to answer. */
+  /**
+ * Extra time after the silence limit for the remaining witnesses to respond.
+ */
   private static final Duration TESTIMONY = Duration.ofSeconds(1);
 
-  /** How long to wait for what the servers say of themselves. */
+  /**
+ * The timeout for probing the nodes.
+ */
   private static final Duration LOOK = Duration.ofMillis(400);
 
-  /** What an order lifts that does not ask for proof of the primary's death. */
+  /**
+ * The override that waives proof of the primary's failure.
+ */
   private static final String NOT_PROVED = "not-proved";
 
   private enum Stand {
-    /** Proved again: nobody can use the primary. */
+    /**
+ * The primary's failure is confirmed again.
+ */
     DEAD,
-    /** The primary answers somebody, or another node took its place. */
+    /**
+ * The primary is reachable, or another node has replaced it.
+ */
     ALIVE,
-    /** The witnesses are to be asked. */
+    /**
+ * The witnesses must be probed.
+ */
     OPEN,
-    /** They were asked for long enough, and some of them cannot know. */
+    /**
+ * The time is up, and some witnesses cannot provide evidence.
+ */
     UNPROVED
   }
 
@@ -77,7 +87,9 @@ final class Resumption {
     this.counsel = counsel;
   }
 
-  /** A failover is recorded as running; false when it is the one this supervision is at. */
+  /**
+ * Queues a running failover. Returns false if this supervisor already holds its claim.
+ */
   boolean offer(Claim claim) {
     state.recordedAsRunning(claim);
     boolean ours = state.isAt(claim);
@@ -87,19 +99,23 @@ final class Resumption {
     return !ours;
   }
 
-  /** The failover to carry on, handed out once. */
+  /**
+ * Removes and returns the queued failover.
+ */
   Optional<Claim> take() {
     return Optional.ofNullable(waiting.getAndSet(null));
   }
 
-  /** False when it cannot be told yet what is to be done: the witnesses are to be asked first. */
+  /**
+ * Resumes the failover. Returns false if the witnesses must be probed first.
+ */
   boolean resume(Claim claim, ClusterObserved seen) throws InterruptedException {
     OpenIncident open = state.carriedOn(claim);
     state.at(claim);
     try {
       Cluster cluster = seen.observations().cluster();
       if (cluster.term() > claim.term()) {
-        String reason = "the cluster is in a later term: the record of this one's end was lost";
+        String reason = "the cluster is in a later term, and the record that ended this failover was lost";
         state.carryOut(claim, open, failover -> failover.leave(null, "term-lost", reason));
         return true;
       }
@@ -112,9 +128,8 @@ final class Resumption {
   }
 
   /**
-   * Within its term only this failover publishes anybody: that one was promoted, even if the
-   * records have lost it. What is seen of the published primary says nothing of the old one then.
-   */
+ * Reads the progress. Only this failover can publish a primary in its term, so a published node was promoted, even if that record is lost.
+ */
   private Progress progress(Claim claim, Cluster cluster) throws LedgerException {
     Progress recorded = means.records().progress(claim);
     NodeId published = cluster.term() == claim.term() ? cluster.primary() : null;
@@ -124,11 +139,9 @@ final class Resumption {
   }
 
   /**
-   * An order names another primary than the node that was to be promoted: where that one is gone,
-   * this failover ends, and the order is carried out afterwards.
-   *
-   * @return whether it ended, or was tried to
-   */
+ * Ends the failover if its chosen standby is down and a user asks to adopt another node.
+ * @return whether ending it was attempted
+ */
   boolean giveWay(Claim claim, NodeId named, ClusterObserved seen) throws InterruptedException {
     try {
       Progress progress = means.records().progress(claim);
@@ -138,7 +151,7 @@ final class Resumption {
       }
       OpenIncident open = state.carriedOn(claim);
       state.at(claim);
-      String reason = "an order names another primary, and whoever was to be promoted is gone";
+      String reason = "a user named another primary, and the standby chosen for promotion is unavailable";
       state.carryOut(claim, open, failover -> failover.giveWay(progress, "adopted", reason));
       return true;
     } catch (LedgerException error) {
@@ -149,13 +162,12 @@ final class Resumption {
   }
 
   /**
-   * Ends one of a cluster that is watched only by now, as where its control database was away for
-   * long: whoever acts on the servers since then has judged what this failover left there.
-   */
+ * Ends the failover of a cluster that has become monitor-only, without changing any server. The other manager has already dealt with the state that it left.
+ */
   void leave(Claim claim) throws InterruptedException {
     OpenIncident open = state.carriedOn(claim);
     state.at(claim);
-    String reason = "somebody else acts on the servers by now";
+    String reason = "another failover manager now controls the servers";
     state.carryOut(claim, open, failover -> failover.leave(null, "watched-only", reason));
   }
 
@@ -167,9 +179,8 @@ final class Resumption {
   }
 
   /**
-   * Whoever began had proof that the primary was dead, from standbys that had streamed from it. An
-   * observer that was started since never saw them do so, and would take none for a witness.
-   */
+ * Registers the recorded standbys as witnesses. An instance that started after the failure never saw them stream from the primary.
+ */
   private void learnWhoStreamed(Claim claim, ClusterObservations seen) {
     NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
     if (old == null || old.lastAnswer() != null || claim.id().equals(learnt)) {
@@ -192,7 +203,7 @@ final class Resumption {
     NodeObservations usurper = usurper(progress, seen.observations()).orElse(null);
     if (usurper != null) {
       String reason =
-          usurper.node().name() + " was promoted by hand: the old primary gets no writers back";
+          usurper.node().name() + " was promoted manually, so writes are not restored on the former primary";
       state.carryOut(
           claim, open, failover -> failover.giveWay(progress, "promoted-by-hand", reason));
       return true;
@@ -226,14 +237,14 @@ final class Resumption {
                       : failover.carryOn(progress));
       case UNPROVED -> {
         if (progress.upstreams().isEmpty()) {
-          // A promotion may be lost with it: the rules for standbys that were left cut mind that.
-          String reason = "the standbys are cut, and the record of that is lost";
+          // A promotion record may be lost too. The rules for detached standbys allow for that.
+          String reason = "the standbys are detached, and the record of that step was lost";
           state.carryOut(claim, open, failover -> failover.giveWay(progress, "proof-lost", reason));
           break;
         }
         state.carryOut(claim.knowing(true), open, failover -> failover.carryOnUnproved(progress));
         if (!state.isAt(claim)) {
-          // Its standbys have their upstream back, and bear witness once they tried it.
+          // The standbys are reattached, and become witnesses once they have tried to connect.
           state.retry().backOffToMax();
         }
       }
@@ -251,26 +262,24 @@ final class Resumption {
   }
 
   /**
-   * A promotion that was intended is finished, unless the cluster went on without it: nobody was at
-   * it, maybe for hours.
-   *
-   * @return empty while that cannot be told
-   */
+ * Finishes an intended promotion, unless the cluster continued without it during the interruption.
+ * @return empty while the evidence is insufficient
+ */
   private Optional<SupervisedCluster.Course> onwards(
       Claim claim, Progress progress, ClusterObserved before) throws InterruptedException {
     if (isKeptOut(progress, before.observations())) {
-      String reason = "whoever was to be promoted was held back, and took no writes";
+      String reason = "the promotion was stopped, and the chosen standby accepted no writes";
       return Optional.of(failover -> failover.giveWay(progress, "held-back", reason));
     }
     ClusterObserved seen = before;
     NodeObservations old = before.observations().node(claim.electorate().oldPrimary()).orElse(null);
     if (old != null && old.current().filter(WaitForNobody::fences).isPresent()) {
-      // The last try may have opened it again.
+      // The previous attempt may have unfenced it.
       means.watches().look(before.observations().cluster().id(), List.of(old.node()), LOOK);
       seen = state.observed().orElse(before);
     }
     if (withoutIt(claim, progress, seen).isPresent()) {
-      // The last looks may be from before the standbys were cut.
+      // The latest probes may predate detaching the standbys.
       long now = means.time().nanoTime();
       Cluster cluster = before.observations().cluster();
       means.watches().look(cluster.id(), cluster.nodes(), LOOK);
@@ -287,9 +296,8 @@ final class Resumption {
   }
 
   /**
-   * Whether the one that was held back is gone, or left recovery behind its fence. It was fenced
-   * before all got their upstream back, so that nobody's writes are there alone.
-   */
+ * Returns whether the node whose promotion was stopped is down, or left recovery fenced. It was fenced before the standbys were reattached, so it holds no writes of its own.
+ */
   private boolean isKeptOut(Progress progress, ClusterObservations seen) {
     NodeId promoting = progress.promoting();
     return promoting != null
@@ -303,9 +311,8 @@ final class Resumption {
   }
 
   /**
-   * Whether the old primary has yet to show that it is gone: it does not answer for the first time,
-   * or whoever was held back for its sake does not.
-   */
+ * Returns whether the former primary may still serve clients: it has only just become unresponsive, or the node whose promotion was stopped does not respond.
+ */
   private boolean mayStillServe(Claim claim, Progress progress, ClusterObservations seen) {
     NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
     ServerState chosen =
@@ -322,7 +329,7 @@ final class Resumption {
                 .filter(failed -> failed.kind().meaning() != FailureKind.Meaning.DEAD_AT_ONCE)
                 .isPresent()
             && !isGone(seen, old.node().id());
-    // Once it is gone for long the failover ends.
+    // The failover ends once the node has been down for the silence limit.
     return chosen == null ? progress.heldBack() : chosen.inRecovery() && silent;
   }
 
@@ -336,9 +343,8 @@ final class Resumption {
   }
 
   /**
-   * How it ends where whoever was chosen answers and has taken no writes, and another node takes
-   * them, or it has an upstream by now, with which nobody promotes it ({@link Servers#promote}).
-   */
+ * Returns how to end the failover without a promotion. This applies if the chosen node responds and has accepted no writes, and either another node accepts writes or the chosen node has an upstream again, which prevents {@link Servers#promote}.
+ */
   private Optional<SupervisedCluster.Course> withoutIt(
       Claim claim, Progress progress, ClusterObserved seen) {
     NodeObservations chosen =
@@ -352,14 +358,14 @@ final class Resumption {
     boolean fenced = WaitForNobody.isIn(its.synchronousStandbyNames());
     String promoted = promotedInstead(claim, progress, seen.observations()).orElse(null);
     if (promoted != null) {
-      String reason = promoted + " was promoted by hand, and " + node.name() + " was not";
+      String reason = promoted + " was promoted manually, and " + node.name() + " was not";
       Node cut = follows || fenced ? null : node;
       return Optional.of(failover -> failover.leave(cut, "promoted-by-hand", reason));
     }
     NodeObservations old = seen.observations().node(claim.electorate().oldPrimary()).orElse(null);
     if (isBack(claim, progress, seen)) {
       String reason =
-          "%s takes writes again, and %s was not promoted"
+          "%s accepts writes again, and %s was not promoted"
               .formatted(claim.electorate().oldPrimaryName(), node.name());
       boolean streams = follows && its.receiver() != null && its.receiver().streaming();
       if (its.inRecovery() && !streams) {
@@ -380,7 +386,9 @@ final class Resumption {
         : Optional.empty();
   }
 
-  /** Another standby of then that takes writes. */
+  /**
+ * Finds another former standby that accepts writes.
+ */
   private static Optional<String> promotedInstead(
       Claim claim, Progress progress, ClusterObservations seen) {
     return seen.nodes().stream()
@@ -393,9 +401,8 @@ final class Resumption {
   }
 
   /**
-   * One whose writes do not come through may be what it was begun for. With its disk full, small
-   * ones reach their commit and wait for the standbys that were cut.
-   */
+ * Returns whether the former primary is usable again. Stalled writes may be the reason for this failover: on a full disk, small transactions still reach their commit and wait for the detached standbys.
+ */
   private boolean isBack(Claim claim, Progress progress, ClusterObserved seen) {
     Kind kind = seen.diagnosis().kind();
     boolean orderedForThat =
@@ -420,9 +427,8 @@ final class Resumption {
   }
 
   /**
-   * Whom somebody promoted by hand meanwhile. Once this failover means to promote one, that is the
-   * one that counts, unless it is gone and people helped themselves after the primary's death.
-   */
+ * Finds a manually promoted node. After a promotion intent, it counts only if the chosen node is down and the manual promotion followed the primary's failure.
+ */
   private Optional<NodeObservations> usurper(Progress progress, ClusterObservations seen) {
     NodeId chosen = progress.promoting();
     if (chosen == null) {
@@ -434,7 +440,9 @@ final class Resumption {
         .findFirst();
   }
 
-  /** What was proved once is not forgotten; a primary that answered then may refuse by now. */
+  /**
+ * Keeps earlier proof of the primary's failure, and adds any new proof.
+ */
   private static Claim proved(Claim claim, ClusterObserved seen) {
     return claim.electorate().mayLive()
         ? claim.knowing(Facts.mayLive(seen.observations(), seen.diagnosis()))
@@ -442,10 +450,8 @@ final class Resumption {
   }
 
   /**
-   * It is finished or undone as soon as the primary answers. One whose primary died meanwhile goes
-   * on as a failover, where that is proved and the primary got no writers back; otherwise its
-   * standbys get their upstream back to bear witness, and what is done is decided anew.
-   */
+ * Finishes or rolls back a switchover once the primary responds. It continues as a failover if the primary is confirmed dead and its writes were never restored. Otherwise the standbys are reattached as witnesses, and the rules decide again.
+ */
   private boolean resumeSwitchover(
       Claim claim, Progress progress, OpenIncident open, ClusterObserved before)
       throws InterruptedException {
@@ -455,7 +461,7 @@ final class Resumption {
     String promoted =
         undone ? promotedInstead(claim, progress, seen.observations()).orElse(null) : null;
     if (promoted != null) {
-      String reason = promoted + " was promoted by hand: the old primary gets no writers back";
+      String reason = promoted + " was promoted manually, so writes are not restored on the former primary";
       state.carryOut(claim, open, failover -> failover.leave(null, "promoted-by-hand", reason));
       return true;
     }
@@ -470,7 +476,7 @@ final class Resumption {
       return true;
     }
     if (stand == Stand.DEAD || stand == Stand.UNPROVED) {
-      String reason = "the primary was lost in the switchover: " + seen.diagnosis().evidence();
+      String reason = "the primary failed during the switchover: " + seen.diagnosis().evidence();
       state.carryOut(claim, open, failover -> failover.giveWay(known, "proof-lost", reason));
       return true;
     }
@@ -478,11 +484,8 @@ final class Resumption {
   }
 
   /**
-   * Whoever was promoted in vain has no way back, but where nobody was: the control database may
-   * have recorded the promotion without answering, and the primary, or only the target, was given
-   * back what it had ({@link Switchover}). What was seen before this observer led says nothing. A
-   * target that is away by now was not promoted either where the primary has its writers back.
-   */
+ * Returns whether the switchover was rolled back despite a promotion intent. The control database may have committed the intent without responding, which makes {@link Switchover} roll back. Only fresh probes count. An unavailable target was not promoted if the primary accepts writes again.
+ */
   private boolean wasUndone(Claim claim, Progress progress) throws InterruptedException {
     long now = means.time().nanoTime();
     Cluster cluster = claim.electorate().cluster();
@@ -509,9 +512,8 @@ final class Resumption {
   }
 
   /**
-   * A primary that was quiesced answers, and takes no writes. One beside which another takes writes
-   * has its own back already: what is left is to give the standbys their upstream.
-   */
+ * Returns whether the primary responds, even if it is quiesced or a second primary exists.
+ */
   private static boolean answers(ClusterObserved seen) {
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,

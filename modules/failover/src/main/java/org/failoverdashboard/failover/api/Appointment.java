@@ -6,17 +6,15 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A switchover at a set time.
- *
- * @param cluster its name
- * @param target the name of the standby that was named; null when the best one is meant
- * @param reason why, in the words of whoever set it
- * @param beginsAt it is begun at this moment, or as soon after as it can be
- * @param endsAt it is not begun after this moment
- * @param endedAt null while it is to come
- * @param outcome why it was called off; null otherwise
- * @param operation the order that was placed when its time came; null before
- * @param obstacle why it could not be carried out now; null when it could, and once it has ended
+ * A switchover that is scheduled for a time window.
+ * @param cluster the cluster's name
+ * @param target the standby's name; null for the best candidate
+ * @param beginsAt the earliest start
+ * @param endsAt the latest start
+ * @param endedAt null while pending
+ * @param outcome why it was canceled; otherwise null
+ * @param operation the resulting operation; null until submitted
+ * @param obstacle what would block it now; null if nothing, or once ended
  */
 public record Appointment(
     UUID id,
@@ -34,15 +32,19 @@ public record Appointment(
     @Nullable String obstacle) {
   public enum State {
     TO_COME,
-    /** It was ordered, and is under way or done; its operation tells which. */
+    /**
+ * It was submitted. Its operation has the result.
+ */
     KEPT,
     /**
-     * By a person, or because it could not be carried out: nothing was touched, or all was undone.
-     */
+ * It was canceled by a user or could not be executed. The cluster is unchanged.
+ */
     CALLED_OFF
   }
 
-  /** This appointment, with what is in its way now. */
+  /**
+ * Returns a copy with the current obstacle.
+ */
   public Appointment blocked(@Nullable String by) {
     return new Appointment(
         id, cluster, state, target, reason, orderedBy, orderedAt, beginsAt, endsAt, endedAt,

@@ -10,34 +10,37 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Switchovers at a set time. The observer that leads carries each out within its window, or calls
- * it off; never late, and never twice.
+ * Schedules switchovers. The leader instance executes each once within its window, or cancels it.
  */
 public interface Appointments {
-  /** Whoever leads needs a moment for an order, so that a window is never shorter. */
+  /**
+ * Leaves the leader instance enough time to start the operation.
+ */
   Duration SHORTEST_WINDOW = Duration.ofMinutes(2);
 
   Duration LONGEST_WINDOW = Duration.ofHours(24);
 
-  /** Further ahead nobody knows who will be on call. */
+  /**
+ * How far ahead a switchover can be scheduled.
+ */
   Duration FURTHEST = Duration.ofDays(366);
 
   /**
-   * As it was sent.
-   *
-   * @param cluster its name
-   * @param target the name of a standby; null for the best one when its time has come
-   * @param at when it is to be begun
-   * @param window for how long after that it may still be begun
-   * @param reason required: why
-   */
+ * A request to schedule a switchover. Its {@code toString} is stored as the idempotency digest.
+ * @param target the standby's name; null for the best candidate at that time
+ * @param at the earliest start
+ * @param window how much later it may still start
+ * @param reason required
+ */
   record Request(
       String cluster,
       @Nullable String target,
       Instant at,
       Duration window,
       @Nullable String reason) {
-    /** The order that is placed when its time has come. */
+    /**
+ * Returns the operation to submit when the switchover is due.
+ */
     public OrderService.Request order() {
       return new OrderService.Request(
           cluster, Operation.Kind.SWITCHOVER, target, List.of(), reason);
@@ -45,32 +48,26 @@ public interface Appointments {
   }
 
   /**
-   * Records it.
-   *
-   * @param responsible the names of all who stand behind it
-   * @param idempotencyKey the same key with the same request gives the one that is there; null when
-   *     the caller gave none
-   * @return its id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
-   *     wrong
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     cluster
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when the cluster
-   *     has one already, it could not be switched over now, or the key was used for another request
-   */
+ * Schedules a switchover and returns its id.
+ * @param responsible the names of all users accountable for the request
+ * @param idempotencyKey optional; repeating a request with its key returns the existing id
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if one is already scheduled, a switchover is blocked now, or the key was used for another request
+ */
   UUID make(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
   /**
-   * Nothing is done when its time comes.
-   *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
-   *     missing
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it was kept
-   */
+ * Cancels a scheduled switchover.
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it was already submitted
+ */
   void callOff(UUID id, Actor by, @Nullable String reason);
 
   Optional<Appointment> appointment(UUID id);
 
-  /** Those to come, the next one first, then the newest that have ended; some hundred at most. */
+  /**
+ * Returns up to 200 pending switchovers, earliest first, then the 100 that ended last.
+ */
   List<Appointment> all();
 }

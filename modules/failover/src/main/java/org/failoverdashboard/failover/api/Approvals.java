@@ -7,21 +7,19 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Failovers that were ordered, can lose data, and wait for a second person. Each answer is given
- * once; what nobody answers expires.
+ * Handles a second user's approval of manual failovers that may lose data. A request is approved or denied once, or it expires.
  */
 public interface Approvals {
   /** The longest waiting first. */
   List<Operation> waiting();
 
   /**
-   * What would be decided now.
-   *
-   * @param decision by what this observer sees, were it the one that leads
-   * @param bytesAtRisk in bytes; null when it is unknown
-   * @param grown whether more would be lost than was told when it was ordered
-   * @param yours whether who asks stands behind the order, and so is no second person
-   */
+ * The current assessment of a request.
+ * @param decision what this instance would decide as the leader
+ * @param bytesAtRisk null if unknown
+ * @param grown whether the possible loss has grown since the request
+ * @param yours whether the caller is accountable for the request, and so cannot approve it
+ */
   record Assessment(
       Operation operation,
       Decision decision,
@@ -30,37 +28,27 @@ public interface Approvals {
       boolean yours) {}
 
   /**
-   * @param who the name of the person who asks
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     order
-   */
+ * Assesses a request for the named user.
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is unknown
+ */
   Assessment assess(UUID operation, String who);
 
   /**
-   * Agrees, so that it is carried out.
-   *
-   * @param seenBytes what who approves was shown to be at risk; null for unknown
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
-   *     missing
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     order
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when who approves
-   *     stands behind the order, more would be lost by now than was seen, it waits no more, or
-   *     another order is being carried out
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
-   */
+ * Approves an operation.
+ * @param seenBytes the bytes at risk shown to the approver; null if unknown
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is unknown
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the approver requested it, the loss has grown, it is no longer pending, or another operation is running
+ * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+ */
   void approve(UUID operation, Actor person, @Nullable Long seenBytes, @Nullable String reason);
 
   /**
-   * Refuses, or takes back what one ordered oneself.
-   *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
-   *     missing
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     order
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it waits no
-   *     more
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
-   */
+ * Denies an operation, or withdraws the caller's own.
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the operation is unknown
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is no longer pending
+ * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+ */
   void deny(UUID operation, Actor by, @Nullable String reason);
 }

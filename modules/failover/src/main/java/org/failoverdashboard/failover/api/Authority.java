@@ -2,7 +2,9 @@ package org.failoverdashboard.failover.api;
 
 import org.failoverdashboard.regions.api.events.Actor;
 
-/** Who may act now; asked again when the time has come for what somebody set long before. */
+/**
+ * Checks that a user still has permission when their scheduled switchover is due.
+ */
 @FunctionalInterface
 public interface Authority {
   /**

@@ -4,11 +4,10 @@ import org.failoverdashboard.core.api.Storm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storm brake as one observer has it.
- *
- * @param observer whose brake it is: each goes by what it sees itself
- * @param leads whether that is the observer whose brake keeps failovers back
- * @param storm null while the brake is off
+ * The state of the mass-failover circuit breaker on one instance.
+ * @param observer the instance's name
+ * @param leads whether it is the leader instance, whose breaker blocks failovers
+ * @param storm null if the breaker has not tripped
  */
 public record BrakeState(String observer, boolean leads, @Nullable Storm storm) {
   public boolean on() {

@@ -2,8 +2,12 @@ package org.failoverdashboard.failover.api;
 
 import java.util.Optional;
 
-/** Whether a failover could be decided and recorded now, as it was tried without effect lately. */
+/**
+ * Reports whether the latest dry run could record a failover in the control database.
+ */
 public interface FailoverCapability {
-  /** What would stand in the way, a sentence; empty when nothing would. Answered from memory. */
+  /**
+ * Returns the cached reason why a failover could not be recorded, if any.
+ */
   Optional<String> inTheWay();
 }

@@ -9,18 +9,16 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Regions that are emptied by one order, and brought home by another. A region that is being
- * emptied is closed: nothing is promoted into it until it is brought home.
+ * Evacuates regions and fails them back. An evacuated region is closed: no node in it is promoted until the failback.
  */
 public interface MoveService {
   /**
-   * As it was sent.
-   *
-   * @param region its code
-   * @param failureDomain true: every region that may fail together with it is meant
-   * @param reason required: why
-   * @param drill whether it is practised: what has left then comes home by itself
-   */
+ * A request to evacuate or fail back.
+ * @param region the region code
+ * @param failureDomain whether to include all regions of its failure domain
+ * @param reason required
+ * @param drill whether to fail back automatically afterwards
+ */
   record Request(
       RegionMove.Kind kind,
       String region,
@@ -34,18 +32,16 @@ public interface MoveService {
   }
 
   /**
-   * What would become of a cluster.
-   *
-   * @param from the node that is its primary
-   * @param target the node that would be; null when it cannot move
-   * @param targetRegion where that one stands; null when it cannot move
-   * @param blockedBy why it cannot move now; null when it can
-   * @param standbysLeft how many other nodes stand outside the closed regions then, and answer
-   * @param writesWait why no write would be confirmed with those standbys, a clause; null where
-   *     enough are left, or it cannot move
-   * @param lost whether its primary is lost, so that the rules replace it once the region is open
-   * @param loss of that move; null when it cannot move
-   */
+ * The predicted result for one cluster.
+ * @param from the current primary
+ * @param target the new primary; null if blocked
+ * @param targetRegion its region; null if blocked
+ * @param blockedBy why the cluster cannot move, or null
+ * @param standbysLeft the number of other responding nodes outside closed regions
+ * @param writesWait a clause on why commits would stall, or null
+ * @param lost whether the primary is down and is failed over once the region opens
+ * @param loss the expected data loss; null if blocked
+ */
   record Foreseen(
       String cluster,
       String from,
@@ -58,31 +54,25 @@ public interface MoveService {
       @Nullable Loss loss) {}
 
   /**
-   * What would be done, by what this observer sees.
-   *
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     region
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is closed
-   *     already, or is to be brought home and is not
-   */
+ * Previews a move from this instance's observations.
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the region is unknown
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the region is already in the requested state
+ */
   List<Foreseen> foresee(Request request);
 
   /**
-   * Records the order. The observer that leads carries it out.
-   *
-   * @param responsible the names of all who stand behind it
-   * @param idempotencyKey the same key with the same request gives the move that is there; null
-   *     when the caller gave none
-   * @return its id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when the reason is
-   *     missing
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #foresee}
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, and when
-   *     the key was used for another request
-   */
+ * Stores a move for the leader instance to execute, and returns its id.
+ * @param responsible the names of all users accountable for the request
+ * @param idempotencyKey optional; repeating a request with its key returns the existing id
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #foresee}
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, or if the key was used for another request
+ */
   UUID begin(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
-  /** How far it is; empty when there is none of that id. */
+  /**
+ * Finds a move by id.
+ */
   Optional<RegionMove> move(UUID id);
 
   /** The newest first, a hundred at most. */
@@ -91,18 +81,19 @@ public interface MoveService {
   /** The codes of the regions into which nothing is promoted; answered from memory. */
   Set<String> closed();
 
-  /** Begins nothing more of it, or goes on; what has begun is ended in any case. */
+  /**
+ * Pauses or resumes a move. Running switchovers always finish.
+ */
   void hold(UUID id, boolean held, Actor by);
 
   /**
-   * Ends one that is held, though clusters of it still wait: they stay where they are, until they
-   * are tried again.
-   *
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when it is not
-   *     held, has ended, or a cluster is on its way
-   */
+ * Ends a paused move. Waiting clusters stay where they are until a retry.
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is not paused, has ended, or a cluster is moving
+ */
   void end(UUID id, Actor by);
 
-  /** Orders again what was left behind. */
+  /**
+ * Retries the clusters that did not move.
+ */
   void tryAgain(UUID id, Actor by);
 }

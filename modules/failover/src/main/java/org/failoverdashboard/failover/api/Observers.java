@@ -2,11 +2,12 @@ package org.failoverdashboard.failover.api;
 
 import java.util.List;
 
-/** Who watches: every observer at the same control database. */
+/**
+ * Lists the Failover Dashboard instances that share the control database.
+ */
 public interface Observers {
   /**
-   * By name; one that no longer says that it runs stays for some minutes, and its age grows.
-   * Answered from memory: without the control database every age grows, and nobody leads.
-   */
+ * Returns the cached instances by name. One without a heartbeat stays listed for some minutes. While the control database is unavailable, none is the leader.
+ */
   List<RunningObserver> all();
 }

@@ -7,21 +7,19 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What somebody ordered, and what came of it.
- *
- * @param cluster its name
- * @param target the name of the standby that was named; null when the best one is meant
- * @param lifts what was lifted by whoever ordered it
- * @param reason why, in the words of whoever ordered it
- * @param expiresAt nothing is begun after this moment
- * @param endedAt null while it waits or runs
- * @param rule which rule carried it out or refused it; null while it waits
- * @param outcome a sentence on what came of it; null while it waits
- * @param incident null before it began
- * @param term the term it began; null before
- * @param newPrimary null before one was published
- * @param steps in the order in which they were intended last
- * @param approval by a second person; null when none was asked for
+ * A user-requested operation, such as a switchover, and its result.
+ * @param cluster the cluster's name
+ * @param target the standby's name; null for the best candidate
+ * @param lifts the overridden guards
+ * @param expiresAt the latest start
+ * @param endedAt null while pending or running
+ * @param rule the rule that allowed or refused it; null while pending
+ * @param outcome a description of the result; null while pending
+ * @param incident null until started
+ * @param term the new term; null until started
+ * @param newPrimary null until published
+ * @param steps sorted by their latest intent
+ * @param approval null if none is required
  */
 public record Operation(
     UUID id,
@@ -46,13 +44,17 @@ public record Operation(
   public enum Kind {
     SWITCHOVER,
     FAILOVER,
-    /** A switchover to see whether it works; there, and back once the old primary has rejoined. */
+    /**
+ * A test switchover, reversed once the former primary has rejoined.
+ */
     DRILL,
-    /** The node that is named is the primary, because somebody says so. */
+    /**
+ * Publishes the named node as the primary.
+ */
     ADOPT,
     /**
-     * The primary confirms commits that no standby holds, because those that it waits for are gone.
-     */
+ * Lets the primary acknowledge commits without its unavailable synchronous standbys.
+ */
     COMMIT_ALONE
   }
 
@@ -60,40 +62,43 @@ public record Operation(
     /** It can lose data, and a second person has not approved it yet. */
     AWAITS_APPROVAL,
     /**
-     * A second person would not have it, or whoever ordered it took it back. Nothing was touched.
-     */
+ * It was denied or withdrawn. Nothing was changed.
+ */
     DENIED,
-    /** No observer has begun it yet. */
+    /**
+ * No instance has started it yet.
+ */
     WAITING,
     RUNNING,
     COMPLETED,
-    /** It may not be carried out; the outcome says why. Nothing was touched. */
+    /**
+ * A rule refused it; the outcome says why. Nothing was changed.
+ */
     REFUSED,
-    /** It began and was given up; what it had taken was given back. */
+    /**
+ * It started and was rolled back.
+ */
     ABANDONED,
-    /** Nobody began it in time; it will not be begun any more. */
+    /**
+ * It was not started in time.
+ */
     EXPIRED
   }
 
   /**
-   * A step that was recorded before it was taken.
-   *
-   * @param node its name
-   * @param observer who took it last
-   */
+ * A recorded step intent.
+ * @param node the node's name
+ * @param observer the instance that last executed it
+ */
   public record Step(String step, String node, String observer, Instant intendedAt) {}
 
   /**
-   * A second person's approval.
-   *
-   * @param until it expires at this moment without one
-   * @param bytesAtRisk in bytes of WAL known to be missing, as it was when it was ordered, or
-   *     approved; null when it is unknown
-   * @param loss a sentence about it
-   * @param answeredBy the name of who approved or denied it; null before
-   * @param answeredAt null before
-   * @param reason why it was approved or denied; null before
-   */
+ * A second user's approval.
+ * @param until when the request expires
+ * @param bytesAtRisk the WAL bytes known to be missing at the request or approval; null if unknown
+ * @param loss a description of the loss
+ * @param answeredBy the user who approved or denied it; null while pending
+ */
   public record Approval(
       Instant until,
       @Nullable Long bytesAtRisk,

@@ -12,18 +12,16 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders of people. Any observer takes one and records it in the control database; the one that
- * leads carries it out within a bounded time, or it expires.
+ * Accepts and lists user-requested operations. Any instance stores a request in the control database; the leader instance executes it before it expires.
  */
 public interface OrderService {
   /**
-   * As it was sent.
-   *
-   * @param cluster its name
-   * @param target the name of a standby, or of a standby cluster; null for the best one
-   * @param lifts what is to be lifted of that which may forbid it, each by its id
-   * @param reason required: why
-   */
+ * An unvalidated request.
+ * @param cluster the cluster's name
+ * @param target the name of a standby or standby cluster; null for the best candidate
+ * @param lifts the ids of the guards to override
+ * @param reason required
+ */
   record Request(
       String cluster,
       Operation.Kind kind,
@@ -35,49 +33,42 @@ public interface OrderService {
     }
   }
 
-  /** Said of a target that the cluster has not. */
+  /**
+ * Returns the violation for a target that is not in the cluster.
+ */
   static Violation unknownTarget(Cluster cluster) {
     String names = String.join(", ", cluster.nodes().stream().map(Node::name).toList());
-    return new Violation("target", "is no node of " + cluster.name() + "; its nodes are: " + names);
+    return new Violation("target", "is not a node of " + cluster.name() + "; its nodes are: " + names);
   }
 
   /**
-   * What would be decided now, by what this observer sees, were it the one that leads.
-   *
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
-   *     wrong
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     cluster
-   */
+ * Returns what this instance would decide now as the leader.
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
+ */
   Decision wouldDecide(Request request, Actor by);
 
   /**
-   * Records the order.
-   *
-   * @param idempotencyKey the same key with the same request gives the order that is there; null
-   *     when the caller gave none
-   * @return its id
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with everything that is
-   *     wrong
-   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException when there is no such
-   *     cluster
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when another order
-   *     of this cluster waits or runs, or the key was used for another request
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
-   */
+ * Stores an operation and returns its id.
+ * @param idempotencyKey optional; repeating a request with its key returns the existing id
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+ * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another operation is pending or running, or the key was used for another request
+ * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+ */
   default UUID place(Request request, Actor by, @Nullable String idempotencyKey) {
     return place(request, by, Set.of(by.name()), idempotencyKey);
   }
 
   /**
-   * Records an order by somebody for whom others answer too.
-   *
-   * @param responsible the names of all who stand behind it, none of whom is a second person: of a
-   *     key also whoever made it
-   */
+ * Stores an operation for which several users are accountable.
+ * @param responsible their names, including the creator of an API key; none of them can approve it
+ */
   UUID place(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
-  /** What came of an order; empty when there is none of that id. */
+  /**
+ * Finds an operation by id.
+ */
   Optional<Operation> operation(UUID id);
 
   /**

@@ -7,18 +7,16 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A region that is emptied, or brought home, or that lost its primaries, and what came of it.
- *
- * @param drill whether it was practised: of a loss, whether all of it was brought about on purpose
- * @param place the region, or the failure domain, by which it was ordered
- * @param regions the codes of all regions that are meant
- * @param orderedBy who ordered it; of a loss, who failed the clusters over
- * @param orderedAt of a loss, its first sign
- * @param state how far it is
- * @param held true while nothing more of it is begun
- * @param closed true while nothing is promoted into these regions
- * @param endedAt null while a cluster waits or moves
- * @param clusters in the order in which they are moved
+ * The progress of a region's evacuation, failback or failure.
+ * @param drill whether it is a drill; for a failure, whether it was entirely simulated
+ * @param place the requested region or failure domain
+ * @param regions the codes of all affected regions
+ * @param orderedBy the requester; for a failure, the actor of the failovers
+ * @param orderedAt for a failure, when it was first detected
+ * @param held whether it is paused
+ * @param closed whether promotions into these regions are blocked
+ * @param endedAt null while a cluster is waiting or moving
+ * @param clusters in execution order
  */
 public record RegionMove(
     UUID id,
@@ -40,14 +38,18 @@ public record RegionMove(
     EVACUATE,
     /** Those that left come back. */
     RETURN,
-    /** Nobody ordered it: primaries were lost there together. */
+    /**
+ * An unplanned failure of several primaries in the region.
+ */
     LOSS
   }
 
   /** Of the whole move. */
   public enum Progress {
     MOVING,
-    /** Nothing more is begun until somebody says so. */
+    /**
+ * Paused until a user resumes it.
+ */
     HELD,
     /** Every cluster is where it was to be. */
     DONE,
@@ -72,23 +74,26 @@ public record RegionMove(
     WAITING,
     MOVING,
     MOVED,
-    /** It stays where it is, and what was said tells why. */
+    /**
+ * The cluster did not move; its message says why.
+ */
     LEFT,
-    /** Of a loss: it takes writes again, and this program promoted nobody. */
+    /**
+ * After a region failure, the cluster recovered without a failover.
+ */
     CAME_BACK
   }
 
   /**
-   * A cluster of the move.
-   *
-   * @param home the node that was its primary in the region; null when it was deleted
-   * @param primary the node that is its primary now; null when there is none
-   * @param operation the order that moves it; null before it was ordered
-   * @param incident of its latest switchover; null before it began
-   * @param incidents all that it went through in this move, in every try
-   * @param said a sentence on what came of it, or why it still waits; null before
-   * @param replaced whether its primary was lost on the way, and the rules replaced it
-   */
+ * One cluster of a move.
+ * @param home its original primary; null if deleted
+ * @param primary its current primary, or null
+ * @param operation the operation that moves it; null until submitted
+ * @param incident the incident of its latest switchover, or null
+ * @param incidents the incidents of all attempts
+ * @param said the result or the reason for waiting, or null
+ * @param replaced whether an automatic failover replaced its primary during the move
+ */
   public record Member(
       String cluster,
       State state,

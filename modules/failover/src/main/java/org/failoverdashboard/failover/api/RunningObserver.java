@@ -6,14 +6,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of an observer, as the control database knows it.
- *
- * @param run names this run; a restarted observer is another one of the same name
- * @param here true of the run that is asked
- * @param startedAt when it first said so, by the control database's clock
- * @param age how long ago it last said that it runs
- * @param leads true when the lease is its own and has not run out
- * @param region the code of the region it runs in; null when nobody said
+ * One running Failover Dashboard instance, as registered in the control database.
+ * @param run the id of this run, which changes on restart
+ * @param here whether it is the local instance
+ * @param startedAt its first heartbeat, by the control database's clock
+ * @param age the time since its last heartbeat
+ * @param leads whether it holds the leader lease
+ * @param region its region code; null if not configured
  */
 public record RunningObserver(
     String name,
@@ -23,6 +22,8 @@ public record RunningObserver(
     Duration age,
     boolean leads,
     @Nullable String region) {
-  /** Silent for so long, it is taken for lost. */
+  /**
+ * An instance without a heartbeat for this long counts as lost.
+ */
   public static final Duration LOST_AFTER = Duration.ofSeconds(10);
 }

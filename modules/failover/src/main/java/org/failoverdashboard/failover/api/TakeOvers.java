@@ -5,17 +5,16 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.jspecify.annotations.Nullable;
 
-/** Clusters that another installation of this program acts on, taken over by an order. */
+/**
+ * Takes over a cluster that another Failover Dashboard installation manages.
+ */
 public interface TakeOvers {
   /**
-   * From now on this installation acts on the cluster, and the other one leaves it alone.
-   *
-   * @param reason required: why
-   * @return how long nothing is done at first, until the other one has noticed
-   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException when there is no reason
-   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException when nobody else
-   *     holds it
-   * @throws org.failoverdashboard.regions.api.ControlDatabaseException when it cannot be recorded
-   */
+ * Makes this installation the cluster's manager.
+ * @return how long it waits for the other installation to notice
+ * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+ * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if no other installation manages it
+ * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+ */
   Duration takeOver(Cluster cluster, Actor by, @Nullable String reason);
 }

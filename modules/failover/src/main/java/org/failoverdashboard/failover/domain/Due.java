@@ -4,13 +4,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done about a switchover at a set time.
- *
- * @param callOff why it is called off; null when it is not
- * @param order whether it is ordered now
+ * Decides whether a scheduled switchover starts, waits or is canceled.
+ * @param callOff the reason to cancel, or null
+ * @param order whether to submit it now
  */
 public record Due(@Nullable String callOff, boolean order) {
-  /** Rights are read every few seconds, and for the first time a moment after the start. */
+  /**
+ * A grace period, because permissions are loaded only every few seconds.
+ */
   public static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Due NOTHING = new Due(null, false);
@@ -23,13 +24,11 @@ public record Due(@Nullable String callOff, boolean order) {
   }
 
   /**
-   * What is in the way may pass, so that it is waited for until the window ends; whoever has lost a
-   * right is not.
-   *
-   * @param obstacle why the cluster could not be switched over now; null when it could
-   * @param barred why whoever set it may not order it now; null when they may
-   * @param since for how long they may not
-   */
+ * Waits for an obstacle to clear until the window ends, but not for a lost permission.
+ * @param obstacle what blocks the switchover, or null
+ * @param barred why the requester lacks permission, or null
+ * @param since how long the permission has been missing
+ */
   public static Due of(
       Window window, @Nullable String obstacle, @Nullable String barred, Duration since) {
     return switch (window) {
@@ -44,8 +43,8 @@ public record Due(@Nullable String callOff, boolean order) {
         String why = barred == null ? obstacle : barred;
         yield new Due(
             why == null
-                ? "nobody could carry it out within its window"
-                : "its window is over: " + why,
+                ? "no leader instance started it within its window"
+                : "its window has ended: " + why,
             false);
       }
     };

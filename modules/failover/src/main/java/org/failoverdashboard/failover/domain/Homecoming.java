@@ -13,27 +13,27 @@ import org.failoverdashboard.regions.api.policy.DailyHours;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The switchover that brings a primary to a region that its policy prefers, within the hours that
- * the policy names.
- *
- * @param key one for each cluster and night: whoever calls it off is not asked again before the
- *     next one
+ * Plans the switchover that fails a primary back to a preferred region, within the policy's hours.
+ * @param key unique per cluster and day, so that a canceled failback is not rescheduled until the next day
  */
 public record Homecoming(Appointments.Request request, Node target, String key) {
   /** A region that has only just come back may go again. */
   private static final Duration WELL_FOR = Duration.ofMinutes(10);
 
-  /** Of the hours: by so much of them the first ones go before the last, not all at once. */
+  /**
+ * Spreads the clusters' start times over the first half of the hours.
+ */
   private static final int SPREAD = 2;
 
-  /** An appointment lies ahead. */
+  /**
+ * A scheduled switchover must be in the future.
+ */
   private static final Duration SOON = Duration.ofSeconds(10);
 
   /**
-   * Empty where the policy wants none, or nobody nearer home has been well for long.
-   *
-   * @param closed the codes of regions into which nothing is promoted
-   */
+ * Returns the failback, if the policy asks for one and a preferred standby has been stable.
+ * @param closed the codes of closed regions
+ */
   public static Optional<Homecoming> of(
       ClusterObservations seen, Set<String> closed, Instant now, long nowNanos) {
     Cluster cluster = seen.cluster().closing(closed);

@@ -20,24 +20,10 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done about the replication slots of a cluster, so that they follow a promotion: a
- * slot exists on its server alone, and a standby that streams by one finds none on a new primary.
- *
- * <p>Every server that may be the primary therefore holds a slot for each other one that streams by
- * one, or will once it is a standby again: where its owner does not stream from, on a standby or on
- * the primary of a cascade, it is moved on as its owner goes on. A slot that nobody needs is
- * dropped, and one whose owner is away is dropped when it keeps more than the policy's limit: the
- * owner then needs a new copy, the others keep their disks.
- *
- * <p>An invalidated slot is made anew, also while its standby streams by it, which then begins
- * anew; and so is one that has kept no WAL yet, as people make them. So is one with an {@code xmin}
- * that was left by who streams from another server now: nobody moves that on there, a standby
- * passes it to its primary (procarray.c, {@code GetReplicationHorizons}), and VACUUM removes
- * nothing any more. An owner who is away needs the WAL that his slot keeps, and a new one would
- * not: he is waited for, up to the limit.
- *
- * <p>Invariants: a slot that keeps WAL is dropped only while nobody streams by it, and any only
- * where it is known whose it is. No slot is moved past what its owner has on its disk.
+ * Decides which replication slots to create, advance or drop, so that standbys find their slots after a promotion.
+ * <p>Every promotable server holds a slot for each other node that uses one. An unused copy is advanced as its owner progresses. An unneeded slot is dropped. So is the slot of an unavailable owner once it exceeds the policy's limit; that owner then needs a new base backup.
+ * <p>A slot is recreated if it is invalidated, reserves no WAL, or has a stale {@code xmin} from an owner that now streams elsewhere. Such an {@code xmin} reaches the primary (procarray.c, {@code GetReplicationHorizons}) and blocks VACUUM. An unavailable owner's slot is not recreated, because the owner needs its WAL.
+ * <p>Invariants: a slot is dropped only if its owner is known, and never while it is active and retains WAL. No slot is advanced past its owner's flush position.
  */
 public final class SlotRules {
   private static final String FROZEN = "it keeps VACUUM on the primary from removing rows";
@@ -53,10 +39,10 @@ public final class SlotRules {
   }
 
   /**
-   * @param servers that answered just now
-   * @param known by which slot each node streams or did, dead ones too
-   * @return nothing while the primary is not among the servers, or does not take writes
-   */
+ * Returns the tasks; none unless the primary responded and is out of recovery.
+ * @param servers the servers that just responded
+ * @param known the slot name of each node, including unavailable ones
+ */
   public static List<SlotTask> tasks(
       Cluster cluster, List<SlotServer> servers, Map<NodeId, String> known) {
     boolean led =
@@ -112,7 +98,7 @@ public final class SlotRules {
       return Optional.of(new Renew(holder.node(), slot.name(), "it was invalidated"));
     }
     if (!slot.active() && slot.restart() == null) {
-      return Optional.of(new Renew(holder.node(), slot.name(), "it kept no WAL"));
+      return Optional.of(new Renew(holder.node(), slot.name(), "it reserved no WAL"));
     }
     if (slot.holdsRows() && wasLeft(holder, slot)) {
       return Optional.of(new Renew(holder.node(), slot.name(), FROZEN));
@@ -127,10 +113,8 @@ public final class SlotRules {
   }
 
   /**
-   * What the owner of a slot has on its disk, by the slot of that name on the server from which it
-   * streams now (walsender.c, {@code PhysicalConfirmReceivedLocation}); empty while it streams by
-   * none: it may come back to this one, and needs what it keeps.
-   */
+ * Returns the owner's flush position from its active slot on another server (walsender.c, {@code PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
+ */
   private Optional<Lsn> confirmedElsewhere(SlotServer holder, Slot slot) {
     return servers.stream()
         .filter(other -> !other.node().equals(holder.node()))
@@ -140,7 +124,9 @@ public final class SlotRules {
         .max(Comparator.naturalOrder());
   }
 
-  /** Nobody moves it on there but this program. */
+  /**
+ * Returns whether only Failover Dashboard advances this slot.
+ */
   private boolean rests(SlotServer holder, Slot slot) {
     return !slot.active() && (holder.inRecovery() || streamsElsewhere(holder, slot));
   }
@@ -179,11 +165,11 @@ public final class SlotRules {
     long limit = cluster.policy().slotLimitBytes();
     if (limit == 0 || slot.retained() <= limit / 2) {
       return frozen
-          ? Optional.of(new Warn(holder.node(), slot.name(), "nobody streams by it, and " + FROZEN))
+          ? Optional.of(new Warn(holder.node(), slot.name(), "it is inactive, and " + FROZEN))
           : Optional.empty();
     }
     String keeps =
-        "nobody streams by it and it keeps %d bytes of WAL, of %d that the policy allows"
+        "it is inactive and retains %d bytes of WAL; the policy allows %d"
             .formatted(slot.retained(), limit);
     return Optional.of(
         owner != null && slot.retained() > limit
@@ -192,10 +178,8 @@ public final class SlotRules {
   }
 
   /**
-   * A setting that is the same on all nodes names the primary's own slot too. Its logical
-   * subscribers wait for that one as for any other (slot.c, {@code StandbySlotsHaveCaughtup}), and
-   * whatever the primary has, it has.
-   */
+ * A {@code synchronized_standby_slots} value shared by all nodes names the primary's own slot too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must advance.
+ */
   private static boolean isAwaitedOfItself(SlotServer holder, Slot slot, @Nullable Node owner) {
     return holder.node().equals(owner) && holder.awaited().contains(slot.name()) && !slot.lost();
   }
@@ -213,10 +197,12 @@ public final class SlotRules {
   }
 
   private String whoSuffers(SlotServer holder, Slot slot, Node owner) {
-    return streamsElsewhere(holder, slot) ? "" : ": " + owner.name() + " needs a new copy";
+    return streamsElsewhere(holder, slot) ? "" : ": " + owner.name() + " needs a new base backup";
   }
 
-  /** Null where nobody streams by it, as far as is known, or several nodes do. */
+  /**
+ * Returns the only node that uses the slot; null if there is none or several.
+ */
   private @Nullable Node owner(String slot) {
     List<Node> owners = owners(slot).toList();
     return owners.size() == 1 ? owners.getFirst() : null;

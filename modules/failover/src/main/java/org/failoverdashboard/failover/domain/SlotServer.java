@@ -7,16 +7,12 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
- * What a server that answers says of slots.
- *
- * @param ownSlot {@code primary_slot_name}: by which slot it streams, or would; empty for none
- * @param upstream what a standby streams from, its {@code primary_conninfo}; empty where it has
- *     none, or the program may not read it
- * @param flushed the end of the WAL that it has on its disk
- * @param awaited {@code synchronized_standby_slots}, from version 17 on: logical subscribers of a
- *     primary get nothing that the standbys of these slots have not confirmed
- * @param replayed on a standby {@code pg_last_wal_replay_lsn()}: no slot of it can be further; on a
- *     primary the same as flushed
+ * The replication slots and related settings of one server.
+ * @param ownSlot {@code primary_slot_name}; may be empty
+ * @param upstream {@code primary_conninfo}; empty if unset or unreadable
+ * @param awaited {@code synchronized_standby_slots}, from version 17
+ * @param flushed the WAL flush position
+ * @param replayed the replay position, which no slot can pass; on a primary, the flush position
  */
 public record SlotServer(
     Node node,

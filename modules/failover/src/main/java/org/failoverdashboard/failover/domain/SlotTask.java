@@ -3,7 +3,9 @@ package org.failoverdashboard.failover.domain;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/** Something to be done about a replication slot. Each may be repeated without harm. */
+/**
+ * An idempotent maintenance action on a replication slot.
+ */
 public sealed interface SlotTask {
   /** The server whose slot it is. */
   Node on();
@@ -13,14 +15,20 @@ public sealed interface SlotTask {
   /** A slot for a standby, keeping WAL from now on. */
   record Create(Node on, String slot, Node reader) implements SlotTask {}
 
-  /** What its standby has on its disk is kept no longer. */
+  /**
+ * Releases the WAL that the slot's standby has flushed.
+ */
   record Advance(Node on, String slot, Lsn to) implements SlotTask {}
 
-  /** It is dropped and made anew at once. */
+  /**
+ * Drops and recreates the slot.
+ */
   record Renew(Node on, String slot, String reason) implements SlotTask {}
 
   record Drop(Node on, String slot, String reason) implements SlotTask {}
 
-  /** Nobody streams by it, and it keeps a lot: somebody should know. */
+  /**
+ * Warns of an inactive slot that retains much WAL or holds back VACUUM.
+ */
   record Warn(Node on, String slot, String reason) implements SlotTask {}
 }

@@ -13,12 +13,8 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells which decisions about one cluster are worth a record: those of the leader while the primary
- * is in trouble, whenever one differs from the one before, and now and then while it does not, ever
- * more rarely; and the first after the trouble. For one thread.
- *
- * <p>Invariant: of one trouble not more than sixty records at any pace, and all others a second or
- * more apart.
+ * Selects which of the leader instance's decisions about a failing cluster are recorded: each change, repeats at growing intervals, and the first after recovery. Not thread-safe.
+ * <p>Invariant: after sixty records of one failure, records are at least a second apart.
  */
 public final class Troubles {
   private static final int AT_ONCE = 60;
@@ -35,12 +31,9 @@ public final class Troubles {
   private int recorded;
 
   /**
-   * Whether this one is to be recorded.
-   *
-   * @param allowed asked only about what is worth it, and not about a failover, which is decided
-   *     once; what it refuses counts as not told, so that the same decision is tried again the next
-   *     time
-   */
+ * Returns whether to record this decision.
+ * @param allowed the rate limit; it does not apply to a failover, and a rejected decision is tried again
+ */
   public boolean worthRecording(Snapshot snapshot, Decision decision, BooleanSupplier allowed) {
     if (!snapshot.circumstances().leading()) {
       last = null;
@@ -51,7 +44,7 @@ public final class Troubles {
       BooleanSupplier may = decision.outcome() == Outcome.FAIL_OVER ? () -> true : allowed;
       return duringTrouble(told(snapshot, decision), snapshot.nowNanos(), may);
     }
-    // Who cannot tell how it is cannot tell that the trouble is over either.
+    // An unknown diagnosis is not a recovery.
     if (kind == Diagnosis.Kind.UNKNOWN || last == null || !allowed.getAsBoolean()) {
       return false;
     }

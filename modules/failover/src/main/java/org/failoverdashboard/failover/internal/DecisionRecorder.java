@@ -20,16 +20,14 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Records what the leading observer decides about one cluster in trouble, with everything that it
- * is decided from, so that the same can be decided again under another policy.
+ * Records the leader instance's decisions about a failing cluster with their snapshots, so that they can be replayed under another policy.
  */
 final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   static final String TYPE = "cluster.considered";
 
   /**
-   * Writing a snapshot down keeps a core for milliseconds, and no virtual thread is taken off its
-   * core for another (JEP 444). So it waits until a failover that follows is over.
-   */
+ * Serializing a snapshot takes milliseconds, and virtual threads are not preempted (JEP 444). The delay keeps that work out of the failover.
+ */
   private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
 
   private final Consumer<DomainEvent> listeners;

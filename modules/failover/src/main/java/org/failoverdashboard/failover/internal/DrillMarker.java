@@ -13,15 +13,15 @@ import org.failoverdashboard.monitoring.api.simulation.Simulation;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Marks an incident as a drill where somebody makes its primary fail for real, on a lab's network.
- *
- * <p>It changes what is told and never what is done: whoever decides and acts does not know of
- * simulations, so that a drill goes the way of every incident.
+ * Marks an incident as a drill if a simulated fault on the lab network caused it.
+ * <p>Only the event changes. The supervisor does not know about simulations, so it handles a drill like any incident.
  */
 final class DrillMarker implements Consumer<DomainEvent> {
   private static final String BEGIN = "incident.suspected";
 
-  /** By which a primary seems to be gone. */
+  /**
+ * The faults that make a primary appear down.
+ */
   private static final Set<SimulatedFault> CAUSES =
       EnumSet.of(SimulatedFault.OUTAGE, SimulatedFault.SILENCE, SimulatedFault.FLAPPING);
 
@@ -70,7 +70,7 @@ final class DrillMarker implements Consumer<DomainEvent> {
         event.at(),
         event.actor(),
         event.incident(),
-        "%s (on purpose: %s, by %s)"
+        "%s (simulated: %s, by %s)"
             .formatted(event.reason(), simulation.words(), simulation.by().name()),
         payload);
   }

@@ -85,12 +85,12 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Failover put together, for the container and for observers that run without one. Nothing happens
- * by itself: whoever holds it performs every {@link Duty} as often as that duty says, and tells it
- * what was observed.
+ * Wires the failover module together, with or without a container. The caller runs each {@link Duty} at its interval and passes in the observations.
  */
 public final class FailoverAssembly {
-  /** What has to be done periodically, the first time at once. */
+  /**
+ * The periodic tasks. Each first runs at startup.
+ */
   public enum Duty {
     LEAD(Duration.ofMillis(1_500)),
     RECORDS(Duration.ofSeconds(1)),
@@ -98,7 +98,9 @@ public final class FailoverAssembly {
     /** Each cluster has its turn every five seconds. */
     REHEARSE(Duration.ofMillis(500)),
     REHEARSE_RECORDS(Duration.ofSeconds(5)),
-    /** Old primaries that stand fenced. */
+    /**
+ * Checks fenced former primaries.
+ */
     FENCES(Duration.ofSeconds(1)),
     SLOTS(Duration.ofSeconds(30)),
     /** Each cluster has its turn every half minute. */
@@ -116,17 +118,16 @@ public final class FailoverAssembly {
   }
 
   /**
-   * What it works with.
-   *
-   * @param database the control database
-   * @param events where a change of it and what is told of that are recorded together
-   * @param control remembers whether the control database answers
-   * @param controlRegion the code of the region where it stands; empty when nobody said so
-   * @param authority says who may still order what they set for a later time
-   * @param rejoinCommand the admin's template; empty when there is none
-   * @param rejoinLimit after so long that command is stopped
-   * @param listeners are told what happened; return at once
-   */
+ * The module's dependencies.
+ * @param database the control database
+ * @param events stores events in the same transaction as their change
+ * @param control tracks the control database's availability
+ * @param controlRegion its region code, if configured
+ * @param authority checks permissions for scheduled switchovers
+ * @param rejoinCommand the command template, if configured
+ * @param rejoinLimit the command's timeout
+ * @param listeners receive events; must not block
+ */
   public record Surroundings(
       DataSource database,
       EventStore events,
@@ -147,16 +148,15 @@ public final class FailoverAssembly {
   private static final Logger LOG = System.getLogger(FailoverAssembly.class.getName());
 
   /**
-   * So many decisions of all clusters in trouble are recorded at once, and so many in the long run.
-   */
+ * The burst size and rate limit for recorded decisions of all clusters.
+ */
   private static final int CONSIDERED = 1_000;
 
   private static final double CONSIDERED_A_SECOND = 50;
 
   /**
-   * A switchover takes a fraction of it, and one that is held up is undone by then. Liberty waits
-   * for 20 s (server.xml, {@code stopTimeout}).
-   */
+ * Enough for a switchover to finish or roll back. Liberty waits 20 s (server.xml, {@code stopTimeout}).
+ */
   private static final Duration ENDS = Duration.ofSeconds(15);
 
   private final Surroundings given;
@@ -190,7 +190,7 @@ public final class FailoverAssembly {
     String observer = given.watches().observer();
     this.given = given;
     this.errors = new RateLimitedErrorLog(LOG::log, given.time());
-    // The lease belongs to this run: a restarted observer is another one.
+    // The lease belongs to this run, so a restarted instance is a new holder.
     this.lease = new Lease(given.database(), observer + "/" + given.ids().next(), given.time());
     this.candidacy = new Candidacy(lease, given.inventory(), this::isNeeded);
     this.emitter = new EventEmitter(given.listeners(), given.ids(), given.time());
@@ -339,13 +339,13 @@ public final class FailoverAssembly {
   /** The control database had lost that term. */
   private void recovered(Cluster known) {
     String primary =
-        Optional.ofNullable(known.primary()).flatMap(known::node).map(Node::name).orElse("nobody");
+        Optional.ofNullable(known.primary()).flatMap(known::node).map(Node::name).orElse("no node");
     emitter.write(
         known.name(),
         "cluster.primary_adopted",
         Actor.observer(given.watches().observer()),
         null,
-        "the control database went back: %s was published as the primary in term %d, and that was gone. It is recorded again; see whether the control database is replicated synchronously"
+        "the control database lost the record that %s was published as the primary in term %d. The record was restored. Check that the control database uses synchronous replication"
             .formatted(primary, known.term()),
         Map.of("rule", "term-lost", "term", known.term(), "node", primary));
   }
@@ -365,7 +365,7 @@ public final class FailoverAssembly {
         given.time());
   }
 
-  /** The means of supervising one cluster. */
+  
   private Means means(ClusterId cluster) {
     return new Means(
         given.watches(),
@@ -407,22 +407,24 @@ public final class FailoverAssembly {
     return new Explainer(given.watches(), situation, readiness, given.controlRegion());
   }
 
-  /** That one is told when the readiness of a cluster is found to be another. */
+  /**
+ * Sets the listener for readiness changes.
+ */
   public void onReadiness(Consumer<ReadinessChanged> listener) {
     readinessListener = listener;
   }
 
-  /** Whether the program could act now. */
+  
   public ReadinessService readinessService() {
     return readiness;
   }
 
-  /** They also say whether a failover could be recorded now. */
+  
   Supervisors supervisors() {
     return supervisors;
   }
 
-  /** Where people's orders go. */
+  
   public OrderService orderService() {
     return orders();
   }
@@ -440,10 +442,9 @@ public final class FailoverAssembly {
   }
 
   /**
-   * Where Patroni decides about the cluster, it is paused or resumed as well.
-   *
-   * @throws InventoryConflictException with Patroni's words when it would not
-   */
+ * Pauses or resumes Patroni too, if it manages the cluster.
+ * @throws InventoryConflictException with Patroni's message if that fails
+ */
   public void pausing(PauseOrdered ordered) throws InterruptedException {
     Cluster cluster = ordered.cluster();
     if (!patroni.decides(cluster.id())) {
@@ -453,37 +454,39 @@ public final class FailoverAssembly {
     if (!answer.done()) {
       throw new InventoryConflictException(
           "",
-          "Patroni was not %s: %s. It decides about %s; should it be gone for good, empty the field patroni of the cluster first."
+          "Patroni was not %s: %s. If Patroni no longer manages %s, clear the cluster's patroni field first."
               .formatted(ordered.paused() ? "paused" : "resumed", answer.words(), cluster.name()));
     }
   }
 
-  /** Where regions are emptied and brought home. */
+  
   public MoveService moveService() {
     return moves;
   }
 
-  /** Where switchovers are set for a time. */
+  
   public Appointments appointments() {
     return appointments;
   }
 
-  /** Where second persons answer. */
+  
   public Approvals approvals() {
     return approvals;
   }
 
-  /** Where people say that this installation shall act on what another one holds. */
+  
   public TakeOvers takeOvers() {
     return new RecordedTakeOvers(readiness, titles, emitter);
   }
 
-  /** The storm brake of this observer. */
+  
   public StormBrakeService stormBrakeService() {
     return recordedBrake;
   }
 
-  /** Does what is due now. */
+  /**
+ * Runs one periodic task.
+ */
   public void perform(Duty duty) {
     switch (duty) {
       case LEAD -> run("renew the leader lease", this::renewLease);
@@ -505,7 +508,9 @@ public final class FailoverAssembly {
     }
   }
 
-  /** Something was observed of a cluster; returns at once. */
+  /**
+ * Passes an observation to its supervisor without blocking.
+ */
   public void observed(ClusterObserved observed) {
     supervisors.observed(observed);
   }
@@ -515,7 +520,9 @@ public final class FailoverAssembly {
     supervisors.reconcile();
   }
 
-  /** Ends every supervisor when what it is at has ended, and lets another observer lead at once. */
+  /**
+ * Waits for running failovers, stops the supervisors and releases the leader lease.
+ */
   public void stop() {
     supervisors.takeNoOrders();
     try {
@@ -528,10 +535,8 @@ public final class FailoverAssembly {
   }
 
   /**
-   * A primary that was quiesced would wait without writers until another observer leads. The timers
-   * have ended; and until nothing is under way, whoever leads is needed for every cluster. After
-   * that the lease runs out, should a supervisor still wait for a server that hangs.
-   */
+ * Waits for the supervisors, so that no primary is left quiesced. The timers have stopped, so this renews the lease while a failover or switchover is running.
+ */
   private void awaitEnds() throws InterruptedException {
     long begun = given.time().nanoTime();
     long led = begun;

@@ -36,7 +36,9 @@ import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Offers failover for injection. */
+/**
+ * Produces the failover module's CDI beans.
+ */
 @ApplicationScoped
 class FailoverBeans {
   @Resource(lookup = "jdbc/control", shareable = false)

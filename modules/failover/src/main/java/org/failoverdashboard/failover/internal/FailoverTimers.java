@@ -20,10 +20,12 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.failover.internal.FailoverAssembly.Duty;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
-/** What failover does periodically, and what wakes it. */
+/**
+ * Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes.
+ */
 @Singleton
 @Startup
-@DependsOn("MonitoringTimers") // whatever is under way when it stops needs the servers
+@DependsOn("MonitoringTimers") // a failover that is running at shutdown needs the probes
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
 @TransactionAttribute(TransactionAttributeType.NOT_SUPPORTED)
 @ManagedThreadFactoryDefinition(name = FailoverTimers.THREADS, virtual = true)
@@ -33,7 +35,9 @@ public class FailoverTimers {
   @Inject private FailoverAssembly failover;
   @Resource private TimerService timers;
 
-  /** By their names: any info but a string the container serializes for each call. */
+  /**
+ * Identifies timers by name, because the container serializes any other info on each call.
+ */
   @PostConstruct
   void start() {
     failover.inventoryChanged();

@@ -20,8 +20,7 @@ import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storm brake of this observer, taken off by an order that is recorded first, with its event,
- * so that the other observers take theirs off as well.
+ * Stores releases of the mass-failover circuit breaker, so that every instance applies them.
  */
 final class RecordedBrake implements StormBrakeService {
   private static final String INSERT =
@@ -64,10 +63,10 @@ final class RecordedBrake implements StormBrakeService {
             .orElseThrow(() ->
                 new InventoryConflictException(
                     "",
-                    "The storm brake of observer "
+                    "The circuit breaker of instance "
                         + observer
-                        + " is off. Each observer goes by what it sees itself: if another one's is"
-                        + " on, send this to that one."));
+                        + " has not tripped. Each instance has its own; send the request"
++ " to one whose breaker has tripped."));
     own(told.id());
     ControlSql.asking(() ->
         ControlSql.transaction(
@@ -82,9 +81,8 @@ final class RecordedBrake implements StormBrakeService {
   }
 
   /**
-   * Takes the brake off when an operator did so at another observer. Done every second or so. What
-   * was released before this observer began to read is no order to it.
-   */
+ * Applies a release from another instance, unless it predates the first read. Called every second.
+ */
   void read() throws SQLException {
     UUID newest = newest();
     if (isNew(newest)) {
@@ -103,7 +101,9 @@ final class RecordedBrake implements StormBrakeService {
     lastOwn = id;
   }
 
-  /** What was released here was carried out at once: a storm since then is another. */
+  /**
+ * Ignores this instance's own release, which was already applied.
+ */
   private synchronized boolean isNew(@Nullable UUID newest) {
     boolean known = Objects.equals(newest, lastRead) || Objects.equals(newest, lastOwn);
     boolean isNew = read && newest != null && !known;

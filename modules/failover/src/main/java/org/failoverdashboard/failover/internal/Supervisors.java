@@ -30,11 +30,15 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
-/** One supervisor for each cluster of the inventory. */
+/**
+ * Runs one supervisor thread for each cluster in the inventory.
+ */
 final class Supervisors implements FailoverCapability {
   private static final Logger LOG = System.getLogger(Supervisors.class.getName());
 
-  /** So many make a round of all clusters. */
+  /**
+ * The number of warm-up batches that cover all clusters.
+ */
   private static final int REHEARSALS = 10;
 
   private static final int REHEARSED_AT_ONCE = 2;
@@ -101,7 +105,9 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /** Something was observed of a cluster; returns at once. */
+  /**
+ * Passes an observation to its supervisor without blocking.
+ */
   void observed(ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
@@ -109,7 +115,9 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /** Silence and guards change by time alone. */
+  /**
+ * Sends a timer tick to every supervisor, because limits and guards expire.
+ */
   void wakeAll() {
     running.values().forEach(supervised -> supervised.supervisor().timePasses());
   }
@@ -135,7 +143,9 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /** Hands out what people ordered, until it is told to end. */
+  /**
+ * Dispatches the pending operations, unless the instance is stopping.
+ */
   void readOrders() throws LedgerException {
     if (ending) {
       return;
@@ -148,19 +158,20 @@ final class Supervisors implements FailoverCapability {
     });
   }
 
-  /** Hands out orders at once, as far as that is possible now: it is done every second anyway. */
+  /**
+ * Dispatches the pending operations ahead of the periodic job.
+ */
   void wakeForOrders() {
     try {
       readOrders();
     } catch (LedgerException later) {
-      LOG.log(Level.WARNING, "an order waits to be read: {0}", later.reason());
+      LOG.log(Level.WARNING, "Could not read the pending operations; retrying in a second: {0}", later.reason());
     }
   }
 
   /**
-   * Has decided what a failover would decide, without any effect, for some of those whose turn it
-   * is: it is the code that has to be warm, not each cluster.
-   */
+ * Warms up the failover code. A few clusters per call are enough for that.
+ */
   void rehearse() {
     List<ClusterId> some =
         rehearsing.next(running.keySet()).stream().limit(REHEARSED_AT_ONCE).toList();
@@ -172,12 +183,14 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /** Has everything done that a failover would record, without any effect. */
+  /**
+ * Runs a failover's statements on the control database as a dry run.
+ */
   void rehearseRecords() {
     String before = inTheWay;
     inTheWay = objection();
     if (inTheWay != null && !inTheWay.equals(before)) {
-      LOG.log(Level.WARNING, "a failover could not be recorded now: {0}", inTheWay);
+      LOG.log(Level.WARNING, "Failover is not possible, because it could not be recorded: {0}", inTheWay);
     }
   }
 
@@ -198,12 +211,16 @@ final class Supervisors implements FailoverCapability {
     return Optional.ofNullable(inTheWay);
   }
 
-  /** From now on no order is begun. */
+  /**
+ * Stops dispatching operations.
+ */
   void takeNoOrders() {
     ending = true;
   }
 
-  /** Nothing new is begun, and what is under way goes on. */
+  /**
+ * Asks the supervisors to stop after any running failover.
+ */
   void end() {
     running.values().forEach(supervised -> supervised.supervisor().end());
   }
@@ -220,7 +237,7 @@ final class Supervisors implements FailoverCapability {
     ClusterSupervisor supervisor = supervisors.apply(cluster, new Bell(new Semaphore(0)));
     Consumer<RuntimeException> failures =
         unexpected ->
-            LOG.log(Level.ERROR, "deciding about cluster " + cluster + " failed", unexpected);
+            LOG.log(Level.ERROR, "The failover decision for cluster " + cluster + " failed", unexpected);
     Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();

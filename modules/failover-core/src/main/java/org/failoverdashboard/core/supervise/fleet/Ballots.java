@@ -15,12 +15,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * When this observer votes and hears the others: when the policy wants more than one to agree on
- * what is wrong, when only observers have lost a primary, and when another observer has lost one
- * that is well for this one. So that whose trouble it is can be told.
+ * Exchanges votes on a primary's health with the other instances. It does so when the policy requires several votes, or when the primary may be unreachable for only some instances.
  */
 final class Ballots {
-  /** Where nothing hurries, votes are exchanged as often as this. */
+  /**
+ * The interval for exchanges that no failover waits for.
+ */
   private static final Duration BETWEEN = Duration.ofMillis(500);
 
   private record Exchanged(List<Vote> votes, Kind own, NodeId about, long atNanos) {}
@@ -39,12 +39,16 @@ final class Ballots {
     this.time = time;
   }
 
-  /** Asks of which clusters another observer has lost the primary. */
+  /**
+ * Reads which primaries other instances suspect.
+ */
   void listen() throws LedgerException {
     suspectedByOthers = electors.suspected();
   }
 
-  /** Whether another observer has lost its primary. */
+  /**
+ * Returns whether another instance suspects this cluster's primary.
+ */
   boolean awaited(ClusterId cluster) {
     return suspectedByOthers.contains(cluster);
   }
@@ -90,7 +94,9 @@ final class Ballots {
     return votes;
   }
 
-  /** This observer's own word, when nobody else's is asked for. */
+  /**
+ * Returns only this instance's vote.
+ */
   List<Vote> own(Kind kind) {
     return List.of(new Vote(observer, kind));
   }

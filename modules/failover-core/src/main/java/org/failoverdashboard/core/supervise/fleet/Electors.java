@@ -8,16 +8,19 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** The observers whose votes count. */
+/**
+ * Stores and reads the instances' votes on a primary's health.
+ */
 public interface Electors {
   /**
-   * Casts this observer's vote and returns everybody's that are fresh, this one's included.
-   *
-   * @param about the node that is the primary, or was to become it; votes about others do not count
-   */
+ * Casts this instance's vote and returns all recent votes, including it.
+ * @param about the current or intended primary; votes on other nodes are ignored
+ */
   List<Vote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
       throws LedgerException;
 
-  /** The clusters whose primary another observer has lately voted to be lost. */
+  /**
+ * Returns the clusters whose primary another instance has recently voted down.
+ */
   Set<ClusterId> suspected() throws LedgerException;
 }

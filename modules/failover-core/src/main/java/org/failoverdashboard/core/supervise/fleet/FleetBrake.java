@@ -18,7 +18,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storm brake of this observer. The one that leads tells once when it goes on, and when off.
+ * The mass-failover circuit breaker of this instance. The leader instance emits one event when it trips and one when it clears.
  */
 public final class FleetBrake {
   private final StormBrake brake;
@@ -52,22 +52,25 @@ public final class FleetBrake {
   }
 
   /**
-   * Looks over the fleet.
-   *
-   * @return the storm; null while the brake is off
-   */
+ * Evaluates the fleet.
+ * @return the mass failure; null if the breaker has not tripped
+ */
   @Nullable Storm look(List<ClusterObserved> fleet) {
     Optional<Storm> storm = brake.look(view(fleet), time.nanoTime());
     tell(storm);
     return storm.orElse(null);
   }
 
-  /** The storm as of the last look; empty while the brake is off. */
+  /**
+ * Returns the mass failure found by the last evaluation, if any.
+ */
   public Optional<Storm> storm() {
     return brake.storm(time.nanoTime());
   }
 
-  /** The storm there would be, were these nodes gone; null when there would be none. */
+  /**
+ * Returns the mass failure that losing these nodes would cause, or null.
+ */
   @Nullable Storm foresee(List<ClusterObserved> fleet, Predicate<Node> lost) {
     long now = time.nanoTime();
     return brake.foresee(view(fleet).without(lost, now), now).orElse(null);
@@ -77,7 +80,9 @@ public final class FleetBrake {
     return FleetView.of(fleet, regions.get());
   }
 
-  /** What is recorded of an operator who takes the brake off; empty while it is off. */
+  /**
+ * Creates the event for a manual release; empty if the breaker has not tripped.
+ */
   public Optional<DomainEvent> releasing(Actor operator, String reason) {
     return storm()
         .map(was ->
@@ -91,17 +96,18 @@ public final class FleetBrake {
                     "lasting_ms", was.lasting().toMillis())));
   }
 
-  /** Takes the brake off once that is recorded. */
+  /**
+ * Releases the breaker after its event has been stored.
+ */
   public void release(DomainEvent recorded) {
     takeOff();
     emitter.tell(recorded);
   }
 
   /**
-   * Takes the brake off, whether an operator did so here or at another observer.
-   *
-   * @return whether it was on here
-   */
+ * Releases the breaker without an event.
+ * @return whether it had tripped
+ */
   public boolean takeOff() {
     boolean released = brake.release();
     if (released) {
@@ -117,7 +123,7 @@ public final class FleetBrake {
   private synchronized void tell(Optional<Storm> storm) {
     if (storm.isEmpty() && told) {
       told = false;
-      String reason = "every cluster is well, or a lost region explains what is not";
+      String reason = "all clusters have recovered, or a region failure explains the remaining failures";
       emitter.writeOfFleet("fleet.storm_brake_ended", observer, reason, Map.of());
     } else if (storm.isPresent() && !told && leadership.leading()) {
       told = true;
@@ -125,7 +131,7 @@ public final class FleetBrake {
       emitter.writeOfFleet(
           "fleet.storm_brake_engaged",
           observer,
-          now.sentence() + ": no failover until the storm brake is released",
+          now.sentence() + ": automatic failover is blocked until the circuit breaker is released",
           Map.of("failing", now.failing(), "watched", now.watched()));
     }
   }

@@ -13,24 +13,20 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at all clusters at once, for the decision about one. While a region is lost, many clusters
- * are decided on many times a second, and a look diagnoses all of them. So routine decisions share
- * a look; no failover begins on a shared one.
+ * Caches the view of all clusters that routine decisions share. During a region failure, rebuilding it for each decision would be too expensive. A failover never starts from a cached view.
  */
 final class FleetLooks {
   /**
-   * One look serves for a millisecond for every so many clusters, so that looking takes about the
-   * same share of a core in every fleet.
-   */
+ * The cache lifetime grows with the fleet, which keeps the CPU share constant.
+ */
   private static final int CLUSTERS_A_MILLISECOND = 20;
 
   /**
-   * One look at the whole fleet, which the brake has taken in.
-   *
-   * @param storm what the brake made of it: another thread may tell it of an older look next
-   * @param suspected how many primaries are
-   * @param lostTogether of the pairs of regions that were asked about
-   */
+ * One view of the fleet.
+ * @param storm the circuit breaker's result for this view
+ * @param suspected the number of suspected primaries
+ * @param lostTogether cached results per pair of regions
+ */
   record Look(
       FleetView fleet,
       @Nullable Storm storm,
@@ -59,7 +55,9 @@ final class FleetLooks {
     this.time = time;
   }
 
-  /** With the storm as it is now: an operator may have released the brake since. */
+  /**
+ * Returns the cached view with the current circuit breaker state.
+ */
   Look shared() {
     Look look = last;
     return look != null && time.nanoTime() - look.untilNanos() < 0

@@ -12,14 +12,20 @@ import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/** Reads from the records what has ended, and hands out what an earlier leader left unfinished. */
+/**
+ * Reads unfinished failovers, open incidents and pending operations from the control database, and passes them to the supervisors.
+ */
 public final class Handover {
-  /** The supervisions of the clusters. */
+  /**
+ * Receives the unfinished work.
+ */
   public interface Heirs {
     /** A failover is recorded as running. */
     void carryOn(ClusterId cluster, Claim claim);
 
-    /** An incident was told and has not ended. */
+    /**
+ * Receives an open incident.
+ */
     void inherit(ClusterId cluster, ToldIncident incident);
   }
 
@@ -34,15 +40,13 @@ public final class Handover {
   }
 
   /**
-   * Done every second or so.
-   *
-   * @param supervised is given what was left by an observer that led before
-   */
+ * Reads the unfinished work. Called about once a second.
+ */
   public void read(Heirs supervised) throws LedgerException {
     records.sinceLast().forEach(situation::lastFailoverEnded);
     situation.listen();
     long token = leadership.token();
-    // Before the records are read: one that is claimed while they are is missing from them.
+    // Copy first: a failover that is claimed during the read is missing from its result.
     Set<ClusterId> begun = situation.failoversBegun();
     if (!leadership.leading()) {
       situation.promoting(records.promoting());
@@ -63,18 +67,15 @@ public final class Handover {
   }
 
   /**
-   * What this observer began may have been ended by the one that led next, or by a record of its
-   * own whose answer got lost.
-   */
+ * Drops failovers that another instance ended, or whose end was committed without a response.
+ */
   private void forgetEnded(Set<ClusterId> begun, Collection<ClusterId> running) {
     begun.stream().filter(cluster -> !running.contains(cluster)).forEach(situation::failoverEnded);
   }
 
   /**
-   * Done every second or so, and at once when somebody orders something here.
-   *
-   * @param supervised is given each order that waits, to carry it out
-   */
+ * Dispatches the pending operations. Called once a second, and after each local request.
+ */
   public void orders(BiConsumer<ClusterId, PlacedOrder> supervised) throws LedgerException {
     if (!leadership.leading()) {
       return;

@@ -1,10 +1,16 @@
 package org.failoverdashboard.core.supervise.fleet;
 
-/** Leadership among observers, as far as this one knows; answered from memory. */
+/**
+ * Reports from memory whether this instance is the leader.
+ */
 public interface Leadership {
-  /** True while nobody else can lead. */
+  /**
+ * Returns true while no other instance can be the leader.
+ */
   boolean leading();
 
-  /** The fencing token, another one for every time this observer led; 0 when it never did. */
+  /**
+ * Returns the fencing token of the current period of leadership; 0 if there is none.
+ */
   long token();
 }

@@ -5,10 +5,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an observer believes of its lease between two renewals.
- *
- * <p>Invariant: it stops believing in it a good while before the control database does, whose clock
- * alone says whether the lease has run out.
+ * Tracks the leader lease locally between renewals.
+ * <p>Invariant: the local lease expires well before the one in the control database, whose clock is authoritative.
  */
 public abstract class LeaseBelief implements Leadership {
   /** What each renewal asks for. */
@@ -26,11 +24,10 @@ public abstract class LeaseBelief implements Leadership {
   }
 
   /**
-   * The control database answered.
-   *
-   * @param askedNanos when it was asked: the lease may have begun at that moment
-   * @param token 0 when another observer holds it
-   */
+ * Stores the result of a renewal.
+ * @param askedNanos when the request was sent, the earliest start of the lease
+ * @param token 0 if another instance holds the lease
+ */
   protected final void renewed(long askedNanos, long token) {
     held = token == 0 ? null : new Held(token, askedNanos + TTL.minus(MARGIN).toNanos());
   }

@@ -11,13 +11,8 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Which of many clusters that are lost together are failed over first: the most important ones, a
- * few at a time. All at once would share this observer's cores and connections, and the first
- * client would be served as late as the last.
- *
- * <p>Nobody waits for long: whoever hangs gives its place up, and at least {@link #AT_ONCE} begin
- * in every {@link #HELD}. Times are the observer's monotonic clock. Safe for use by several
- * threads.
+ * Queues simultaneous failovers by cluster importance and admits a few at a time. Running all at once would make the first cluster recover as late as the last.
+ * <p>A hung failover loses its slot, so at least {@link #AT_ONCE} start in every {@link #HELD}. Times are monotonic. This class is thread-safe.
  */
 public final class Precedence {
   public static final int AT_ONCE = 8;
@@ -26,12 +21,13 @@ public final class Precedence {
   public static final Duration HELD = Duration.ofMillis(250);
 
   /**
-   * So long after its primary was lost a more important cluster is expected to be ready as well,
-   * and a place is kept for it.
-   */
+ * How long a slot is reserved for a more important cluster that has just failed.
+ */
   static final Duration EXPECTED = Duration.ofMillis(100);
 
-  /** So fast no round of failovers is over: nobody asks sooner. */
+  /**
+ * The minimum duration of one batch of failovers.
+ */
   private static final Duration ROUND = Duration.ofMillis(20);
 
   /**
@@ -43,9 +39,8 @@ public final class Precedence {
   private final Map<ClusterId, Waiting> waiting = new HashMap<>();
 
   /**
-   * How long the failover of that cluster has to wait before it asks again; zero when it may begin
-   * now, and has its place.
-   */
+ * Takes a slot and returns zero, or returns how long to wait before the next attempt.
+ */
   public synchronized Duration wait(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
     begunNanos.values().removeIf(begun -> nowNanos - begun > HELD.toNanos());
     waiting.values().removeIf(other -> nowNanos - other.untilNanos() > HELD.toNanos());
@@ -63,12 +58,16 @@ public final class Precedence {
     return Duration.ZERO;
   }
 
-  /** Its clients are served again, or nothing came of it. */
+  /**
+ * Frees the cluster's slot.
+ */
   synchronized void ended(ClusterId cluster) {
     begunNanos.remove(cluster);
   }
 
-  /** How many go before it that have no place yet. */
+  /**
+ * Counts the clusters that are ahead in the queue.
+ */
   private long before(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
     Stream<Cluster> expected =
         fleet.stream()

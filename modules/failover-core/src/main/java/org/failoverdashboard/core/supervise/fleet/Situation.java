@@ -32,9 +32,11 @@ import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers everything a decision is made from, for all clusters of one observer. */
+/**
+ * Builds decision snapshots, and holds the instance-wide state that they include, such as running failovers and closed regions.
+ */
 public final class Situation {
-  /** After a fence failed, how long until the next try: ever longer. */
+  
   private static final Backoff FENCE_RETRY =
       new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
@@ -77,7 +79,9 @@ public final class Situation {
     this.startedNanos = time.nanoTime();
   }
 
-  /** An old primary could not be fenced: for a while nothing waits for that. */
+  /**
+ * Notes a failed fencing attempt, so that other decisions proceed until the retry.
+ */
   public void notFenced(NodeId node, String why) {
     NotFenced before = notFenced.get(node);
     int failures = before == null ? 0 : before.failures();
@@ -103,12 +107,16 @@ public final class Situation {
         .toList();
   }
 
-  /** How long the failover of that cluster waits for others that are lost together with it. */
+  /**
+ * Returns how long this cluster must wait in the failover queue.
+ */
   public Duration forOthers(Cluster cluster) {
     return precedence.wait(cluster, watches.all(), time.nanoTime());
   }
 
-  /** Its clients are served again, or nothing came of its failover: the next one may begin. */
+  /**
+ * Frees the cluster's slot in the failover queue.
+ */
   public void madeRoom(ClusterId cluster) {
     precedence.ended(cluster);
   }
@@ -118,7 +126,9 @@ public final class Situation {
     running.add(cluster);
   }
 
-  /** Whether this observer is at a failover or switchover, and may go on with it. */
+  /**
+ * Returns whether this instance is the leader and is executing a failover or switchover.
+ */
   public boolean isActing() {
     return leadership.leading() && !running.isEmpty();
   }
@@ -127,35 +137,40 @@ public final class Situation {
     return leadership.leading() && running.contains(cluster);
   }
 
-  /** The clusters of which this observer began a failover, and knows of no end. */
+  /**
+ * Returns the clusters with an unfinished failover that this instance started.
+ */
   Set<ClusterId> failoversBegun() {
     return Set.copyOf(running);
   }
 
-  /** The records have it as running no more. */
+  /**
+ * Notes that the control database no longer lists the failover as running.
+ */
   void failoverEnded(ClusterId cluster) {
     running.remove(cluster);
   }
 
-  /** It was given up; no cool-down follows. */
+  /**
+ * Notes an abandoned failover, which starts no cool-down.
+ */
   public void failoverAbandoned(ClusterId cluster) {
     running.remove(cluster);
     madeRoom(cluster);
   }
 
-  /** It was completed just now. */
+  /**
+ * Notes a completed failover and starts the cool-down.
+ */
   public void failoverCompleted(ClusterId cluster) {
     running.remove(cluster);
     lastFailoverEnded(cluster, Duration.ZERO);
   }
 
   /**
-   * A command works on that node, which may stop and start it. Whoever begins a failover first says
-   * so and then asks who is worked on; whoever begins such work does it the other way round: one of
-   * them sees the other.
-   *
-   * @return false when a failover of the cluster is under way: leave the node alone
-   */
+ * Registers a rejoin command. A failover and a rejoin each register first and then check for the other, so at least one sees the conflict.
+ * @return false if a failover is running
+ */
   public boolean workBegins(ClusterId cluster, NodeId node) {
     workedOn.put(node, time.nanoTime());
     if (!running.contains(cluster)) {
@@ -169,12 +184,16 @@ public final class Situation {
     workedOn.remove(node);
   }
 
-  /** The nodes of all clusters that are worked on. */
+  /**
+ * Returns the nodes with a running rejoin command.
+ */
   public Set<NodeId> workedOn() {
     return Set.copyOf(workedOn.keySet());
   }
 
-  /** Those of all clusters on which a command began to work so short a while ago. */
+  /**
+ * Returns the nodes whose rejoin command started within this time.
+ */
   public Set<NodeId> workedOnSince(Duration ago) {
     long from = time.nanoTime() - ago.toNanos();
     return workedOn.entrySet().stream()
@@ -184,9 +203,8 @@ public final class Situation {
   }
 
   /**
-   * Those of a cluster whose server may still be another one a moment later. One that was started
-   * as a standby since the work began is what the work was for: whatever still runs only waits.
-   */
+ * Returns the nodes whose rejoin command has not yet restarted them as standbys.
+ */
   public Set<NodeId> beingReplaced(ClusterId cluster) {
     List<NodeObservations> seen =
         watches.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
@@ -207,12 +225,16 @@ public final class Situation {
     return seenNanos - ran.toNanos() - begunNanos > 0;
   }
 
-  /** The last completed failover of that cluster, by whichever observer, ended so long ago. */
+  /**
+ * Notes the age of the cluster's last completed failover on any instance.
+ */
   void lastFailoverEnded(ClusterId cluster, Duration ago) {
     lastFailoverNanos.merge(cluster, time.nanoTime() - ago.toNanos(), Math::max);
   }
 
-  /** Those that failovers under way were about to promote, as other observers recorded it. */
+  /**
+ * Sets the nodes that other instances are promoting.
+ */
   public void promoting(Map<ClusterId, NodeId> newest) {
     promoting.keySet().retainAll(newest.keySet());
     promoting.putAll(newest);
@@ -227,12 +249,16 @@ public final class Situation {
     return closed;
   }
 
-  /** Which observers there are, and where. */
+  /**
+ * Sets the known instances.
+ */
   public void observers(List<KnownObserver> all) {
     watchers = List.copyOf(all);
   }
 
-  /** Whether no other observer is heard. */
+  /**
+ * Returns whether no other instance is running.
+ */
   public boolean isAlone() {
     return watchers.stream().allMatch(it -> it.silent() || it.name().equals(watches.observer()));
   }
@@ -245,11 +271,8 @@ public final class Situation {
   }
 
   /**
-   * Those that can be asked, when nothing answers any more in the primary's region, and others fell
-   * silent there or in one of its failure domain; null while nobody is excused, as where an
-   * observer there is still heard. Whoever is cut off sees other regions dark as well, and must not
-   * be enough by itself.
-   */
+ * Returns the number of voters after excluding instances that were lost with the primary's region or failure domain; null if none is excluded. An isolated instance also sees other regions as down, and must not become a quorum by itself.
+ */
   private @Nullable Integer electors(ClusterObserved seen, Supplier<Look> look) {
     List<KnownObserver> silent = watchers.stream().filter(KnownObserver::silent).toList();
     if (silent.isEmpty() || !seen.diagnosis().kind().lost()) {
@@ -275,12 +298,16 @@ public final class Situation {
     return snapshot(seen, votes(seen), looks::fresh);
   }
 
-  /** With the fleet as of a shared look: ask {@link #stillHolds} before a failover begins. */
+  /**
+ * Builds a snapshot from the cached fleet view. Check {@link #stillHolds} before a failover.
+ */
   public Snapshot routine(ClusterObserved seen) {
     return snapshot(seen, votes(seen), looks::shared);
   }
 
-  /** Whether the fleet, looked at now, means to that cluster what it did in the snapshot. */
+  /**
+ * Returns whether a fresh fleet view confirms the snapshot.
+ */
   public boolean stillHolds(Snapshot routine) {
     Circumstances then = routine.circumstances();
     Circumstances now =
@@ -289,26 +316,31 @@ public final class Situation {
     return now.storm() == null && Objects.equals(now.electors(), then.electors());
   }
 
-  /** How many primaries of the fleet are suspected, as of a shared look. */
+  /**
+ * Returns the number of suspected primaries in the cached fleet view.
+ */
   public long suspected() {
     return looks.shared().suspected();
   }
 
   /**
-   * The storm there would be, were these nodes gone: so many clusters that lose their primaries may
-   * be one. Null when there would be none.
-   */
+ * Returns the mass failure that losing these nodes would cause, or null.
+ */
   public @Nullable Storm foresee(Predicate<Node> lost) {
     return brake.foresee(watches.all(), lost);
   }
 
-  /** The snapshot with the storm there would be, were the primary lost now as well. */
+  /**
+ * Builds a snapshot with the mass failure that losing this primary would cause.
+ */
   public Snapshot ifPrimaryLost(ClusterObserved seen) {
     NodeId primary = seen.observations().cluster().primary();
     return snapshot(seen).inStorm(foresee(node -> node.id().equals(primary)));
   }
 
-  /** Without asking the other observers: answered from memory. */
+  /**
+ * Builds a snapshot from memory, without other instances' votes.
+ */
   public Snapshot glance(ClusterObserved seen) {
     return snapshot(seen, own(seen), looks::fresh);
   }
@@ -320,12 +352,16 @@ public final class Situation {
         .closing(closed);
   }
 
-  /** Whether another observer waits for what this one says of that cluster. */
+  /**
+ * Returns whether another instance is waiting for this instance's vote.
+ */
   public boolean awaited(ClusterId cluster) {
     return promoting.containsKey(cluster) || ballots.awaited(cluster);
   }
 
-  /** Votes on the node that another observer promotes: it may need more than its own word. */
+  /**
+ * Votes on the node that another instance is promoting.
+ */
   public void testify(ClusterObserved seen) {
     NodeId promoted = promoting.get(seen.observations().cluster().id());
     if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
@@ -333,7 +369,9 @@ public final class Situation {
     }
   }
 
-  /** The fleet is looked over only while something is wrong. */
+  /**
+ * Evaluates the fleet only during a failure.
+ */
   private Circumstances circumstances(ClusterObserved seen, Supplier<Look> fleet) {
     Look look = seen.diagnosis().kind().lost() || brake.on() ? fleet.get() : null;
     return new Circumstances(
@@ -353,12 +391,16 @@ public final class Situation {
     return ended == null ? null : Duration.ofNanos(time.nanoTime() - ended);
   }
 
-  /** What the observers make of it that are to be heard, this one first of all. */
+  /**
+ * Returns the relevant votes, starting with this instance's.
+ */
   public List<Vote> votes(ClusterObserved seen) {
     return ballots.of(seen);
   }
 
-  /** Asks which primaries other observers have lost: they want to hear who still sees them. */
+  /**
+ * Reads which primaries other instances suspect.
+ */
   public void listen() throws LedgerException {
     ballots.listen();
   }
@@ -368,10 +410,9 @@ public final class Situation {
   }
 
   /**
-   * An observer as the control database knows it.
-   *
-   * @param region the code of the region it says it runs in; null when it does not say
-   * @param silent true when it has not said for a while that it runs
-   */
+ * An instance that is registered in the control database.
+ * @param region its region code; null if not configured
+ * @param silent whether its heartbeat is overdue
+ */
   public record KnownObserver(String name, @Nullable String region, boolean silent) {}
 }

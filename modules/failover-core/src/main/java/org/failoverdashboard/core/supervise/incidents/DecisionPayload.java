@@ -7,7 +7,9 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Veto;
 
-/** A decision as an event tells it: with every vote, veto and candidate that led there. */
+/**
+ * Converts a decision, with its votes, vetoes and candidates, to an event payload.
+ */
 public final class DecisionPayload {
   private DecisionPayload() {}
 

@@ -10,7 +10,9 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Makes an event of what happened and hands it to the listeners; returns at once. */
+/**
+ * Creates domain events and passes them to the listeners without blocking.
+ */
 public final class EventEmitter {
   private final Consumer<DomainEvent> listeners;
   private final Ids ids;
@@ -35,7 +37,9 @@ public final class EventEmitter {
     return time.now().minusNanos(time.nanoTime() - nanos);
   }
 
-  /** Now. */
+  /**
+ * Emits a cluster event with the current time.
+ */
   public void write(
       String cluster,
       String type,
@@ -46,23 +50,31 @@ public final class EventEmitter {
     write(cluster, type, time.now(), actor, incident, reason, payload);
   }
 
-  /** Now, of no single cluster. */
+  /**
+ * Emits a fleet-wide event with the current time.
+ */
   public void writeOfFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
     tell(ofFleet(type, actor, reason, payload));
   }
 
-  /** What {@link #writeOfFleet} says, said by {@link #tell} once it is recorded. */
+  /**
+ * Creates a fleet-wide event. Store it, then pass it to {@link #tell}.
+ */
   public DomainEvent ofFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
     return new DomainEvent(ids.next(), "system", type, time.now(), actor, null, reason, payload);
   }
 
-  /** What {@link #write} says now, said by {@link #tell} once it is recorded. */
+  /**
+ * Creates a cluster event. Store it, then pass it to {@link #tell}.
+ */
   public DomainEvent event(
       String cluster, String type, Actor actor, String reason, Map<String, Object> payload) {
     return event(ids.next(), cluster, type, actor, reason, payload);
   }
 
-  /** With an id that is known before: an order has that of the event that it begins with. */
+  /**
+ * Creates an event with a given id. An operation shares the id of its first event.
+ */
   public DomainEvent event(
       UUID id,
       String cluster,
@@ -74,12 +86,16 @@ public final class EventEmitter {
     return new DomainEvent(id, stream, type, time.now(), actor, null, reason, payload);
   }
 
-  /** To whoever listens; the store knows an event that it has already by its id. */
+  /**
+ * Passes an event to the listeners. The event store ignores duplicates by id.
+ */
   public void tell(DomainEvent event) {
     listeners.accept(event);
   }
 
-  /** At another moment than now: some things are known for sure only later. */
+  /**
+ * Emits a backdated event.
+ */
   public void write(
       String cluster,
       String type,
@@ -91,7 +107,9 @@ public final class EventEmitter {
     write(ids.next(), cluster, type, at, actor, incident, reason, payload);
   }
 
-  /** Now, of an incident: it has the id of the event that it begins with. */
+  /**
+ * Emits the first event of an incident, which shares the incident's id.
+ */
   void begin(
       UUID incident,
       String cluster,

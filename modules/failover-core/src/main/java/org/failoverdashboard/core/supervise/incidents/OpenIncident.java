@@ -26,11 +26,12 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incident that has not ended. Its first phase is told only once the suspicion has lasted or is
- * confirmed, so that a hiccup leaves no trace; it is then told with its true age.
+ * Emits the events of one open incident. The first event is emitted only once the suspicion has lasted or is confirmed, and is backdated to the start of the failure.
  */
 public final class OpenIncident {
-  /** Its kind, as history reads it, where the primary answers and writes do not come through. */
+  /**
+ * The incident kind for a primary that responds but does not complete writes.
+ */
   private static final String STALL = "STALL";
 
   private final UUID id;
@@ -47,10 +48,10 @@ public final class OpenIncident {
   private boolean endsHere;
 
   /**
-   * @param primary name of the node that is suspected; empty when the cluster has none
-   * @param region where that one stands; empty where that is told already
-   * @param sinceNanos when it stopped being usable; empty where this observer did not see it
-   */
+ * @param primary the suspected node's name; empty if there is no primary
+ * @param region its region; empty if already recorded
+ * @param sinceNanos when it became unusable; empty if this instance did not observe that
+ */
   public OpenIncident(
       UUID id,
       String cluster,
@@ -73,35 +74,39 @@ public final class OpenIncident {
     return id;
   }
 
-  /** Whether it has lasted for so long; one that was carried on has. */
+  /**
+ * Returns whether the incident has lasted this long. A resumed incident always has.
+ */
   public boolean lasts(Duration atLeast) {
     return sinceNanos.isEmpty() || emitter.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
   }
 
   /**
-   * With its age in ms, where this observer saw it begin. Otherwise whoever reads it goes by the
-   * times of its events: a clock that began at a takeover would make every outage too short.
-   */
+ * Adds the age in ms if this instance observed the start. Measuring from a takeover would understate the outage, so readers then use the event times.
+ */
   Map<String, Object> aged(Map<String, Object> payload) {
     return with("elapsed_ms", sinceNanos, payload);
   }
 
-  /** From here on nobody can write: the outage of a planned change begins after its incident. */
+  /**
+ * Marks the start of the write outage, which in a switchover follows the start of the incident.
+ */
   void outageBegins() {
     outageSinceNanos = OptionalLong.of(emitter.nanoTime());
   }
 
   /**
-   * An outage that was seen to begin a moment ago; told again it stays as it was. Whoever took the
-   * incident over cannot know: it may have begun before that observer looked for the first time.
-   */
+ * Sets the observed start of the outage. Ignored once it is recorded, and after a takeover.
+ */
   public void outageBegan(OptionalLong nanos) {
     if (sinceNanos.isPresent() && !told.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }
 
-  /** With the time in ms for which nobody could write, where this observer saw that begin. */
+  /**
+ * Adds the duration of the write outage in ms, if this instance observed its start.
+ */
   public Map<String, Object> withOutage(String name, Map<String, Object> payload) {
     return with(name, outageSinceNanos, payload);
   }
@@ -121,7 +126,9 @@ public final class OpenIncident {
     return primary;
   }
 
-  /** Whether the records know of it. */
+  /**
+ * Returns whether the control database lists the incident as open.
+ */
   public boolean kept() {
     return kept;
   }
@@ -130,12 +137,16 @@ public final class OpenIncident {
     kept = now;
   }
 
-  /** Whether this observer ends it, whoever leads by then: nobody else may have heard of it. */
+  /**
+ * Returns whether this instance must close the incident, because no other may know it.
+ */
   public boolean endsHere() {
     return endsHere;
   }
 
-  /** It was told while it could not be recorded. */
+  /**
+ * Notes that the incident was emitted but could not be stored.
+ */
   public void endHere() {
     endsHere = true;
   }
@@ -145,7 +156,9 @@ public final class OpenIncident {
     return told.contains(IncidentPhase.AWAITING_STANDBY) && !told.contains(IncidentPhase.WRITABLE);
   }
 
-  /** Whoever led before has told the beginning already. */
+  /**
+ * Notes that the first event was emitted earlier.
+ */
   public void carriedOn() {
     told.add(IncidentPhase.SUSPECTED);
   }
@@ -189,11 +202,9 @@ public final class OpenIncident {
   }
 
   /**
-   * Told anew when another rule forbids it, other guards do, or it passes by itself now: the same
-   * speak at every look.
-   *
-   * @param actsIn after how long the program fails over by itself; empty where it does not
-   */
+ * Emits a blocked event, unless its rule and guards are unchanged.
+ * @param actsIn the time until the automatic failover; empty if none will start
+ */
   public void blocked(Decision decision, Optional<Duration> actsIn) {
     List<String> guards = decision.vetoes().stream().map(Veto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
@@ -230,17 +241,23 @@ public final class OpenIncident {
     }
   }
 
-  /** The type of the event that tells a phase. */
+  /**
+ * Returns the event type of a phase.
+ */
   public static String type(IncidentPhase phase) {
     return "incident." + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /** How its failover goes on becomes a part of it. */
+  /**
+ * Returns a listener that records a failover's progress in this incident.
+ */
   public SwitchoverReport report(String of, long term) {
     return new PhaseReport(this, of, term);
   }
 
-  /** Tells an incident how its failover goes on. */
+  /**
+ * Records a failover's progress as incident events.
+ */
   private static final class PhaseReport implements SwitchoverReport {
     private final OpenIncident incident;
     private final EventEmitter emitter;
@@ -261,7 +278,7 @@ public final class OpenIncident {
       if (step == Step.QUIESCE) {
         incident.outageBegins();
       }
-      step("failover.step_intended", step, names(nodes), "about to take the step " + step);
+      step("failover.step_intended", step, names(nodes), "starting step " + step);
     }
 
     @Override
@@ -285,7 +302,7 @@ public final class OpenIncident {
       incident.phase(
           IncidentPhase.NOT_FENCED,
           observer,
-          "the old primary may still acknowledge writes: " + why,
+          "the former primary may still acknowledge writes: " + why,
           Map.of());
     }
 
@@ -296,7 +313,7 @@ public final class OpenIncident {
       payload.put("timeline", promoted.timeline());
       payload.put("lsn", promoted.position().toString());
       if (loss != null) {
-        // That no byte is known to be missing proves nothing where some may be.
+        // Do not report zero bytes if a loss cannot be ruled out.
         if (loss.bytes() > 0 || (!loss.isAtRisk() && loss.exempt().isEmpty())) {
           payload.put("loss_bytes", loss.bytes());
         }
@@ -324,7 +341,7 @@ public final class OpenIncident {
       incident.phase(
           IncidentPhase.QUIESCED,
           observer,
-          primary.name() + " takes no more writes; its WAL ends at " + end,
+          primary.name() + " no longer accepts writes; its WAL ends at " + end,
           Map.of("node", primary.name(), "lsn", end.toString()));
     }
 
@@ -333,7 +350,7 @@ public final class OpenIncident {
       incident.phase(
           IncidentPhase.RESTORED,
           observer,
-          primary.name() + " takes writes again: " + reason,
+          primary.name() + " accepts writes again: " + reason,
           incident.withOutage("outage_ms", Map.of("node", primary.name())));
     }
 
@@ -343,8 +360,7 @@ public final class OpenIncident {
           IncidentPhase.AWAITING_STANDBY,
           observer,
           node.name()
-              + " writes, and its commits wait for a synchronous standby: none can stream from it"
-              + " yet",
+              + " accepts writes, but its commits wait until a synchronous standby connects",
           Map.of("node", node.name()));
     }
 
@@ -368,10 +384,10 @@ public final class OpenIncident {
 
     private static String streams(List<String> streaming, List<String> missing) {
       if (!missing.isEmpty()) {
-        return "stream: " + streaming + "; do not stream yet: " + missing;
+        return "streaming: " + streaming + "; not streaming yet: " + missing;
       }
       return streaming.isEmpty()
-          ? "there is no other standby to follow"
+          ? "there is no other standby to repoint"
           : "every reachable standby streams: " + String.join(", ", streaming);
     }
 

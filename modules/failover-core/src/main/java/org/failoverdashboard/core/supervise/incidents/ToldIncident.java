@@ -4,8 +4,7 @@ import java.util.UUID;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * An incident that was told.
- *
- * @param primary name of the node that was suspected; empty when the cluster had none
+ * Identifies an open incident whose first event has been recorded.
+ * @param primary the suspected node's name; empty if there was no primary
  */
 public record ToldIncident(UUID id, ClusterId cluster, String primary) {}

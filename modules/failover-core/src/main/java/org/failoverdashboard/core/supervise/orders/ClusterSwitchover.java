@@ -7,20 +7,23 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A switchover from a main cluster to its standby cluster, as far as it is recorded.
- *
+ * The stored state of a switchover from a main cluster to its standby cluster.
  * @param to the standby cluster
- * @param begun null before its first step
- * @param late it was begun so long ago that nobody expects it any more
+ * @param begun null before the first step
+ * @param late whether it started too long ago to be continued
  */
 public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean late) {
   public ClusterSwitchover(ClusterId to, @Nullable Begun begun) {
     this(to, begun, false);
   }
 
-  /** What Patroni is told, each recorded before. */
+  /**
+ * The changes sent to Patroni. Each is recorded first.
+ */
   public enum Step {
-    /** The standby cluster follows the primary itself, and no address that leads to writers. */
+    /**
+ * The standby cluster streams directly from the primary, not through a load balancer.
+ */
     AIMED,
     /** The main cluster becomes a standby cluster. */
     DEMOTED,
@@ -31,10 +34,10 @@ public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean lat
   }
 
   /**
-   * @param incident that tells of it
-   * @param leader of the main cluster, whose end the standby cluster has to receive
-   * @param before whom the standby cluster followed
-   */
+ * The progress of a started switchover.
+ * @param leader the main cluster's leader, whose WAL the standby cluster must receive
+ * @param before the standby cluster's previous upstream
+ */
   public record Begun(Step step, UUID incident, NodeId leader, StandbyConfig before) {
     Begun at(Step next) {
       return new Begun(next, incident, leader, before);

@@ -32,20 +32,20 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the writes of a main cluster to its standby cluster. Patroni demotes and promotes a cluster
+ * Switches over from a Patroni main cluster to its standby cluster. Patroni demotes and promotes a cluster
  * when its dynamic configuration says so ({@code process_healthy_cluster} in its {@code
  * patroni/ha.py}).
  *
  * <pre>
- * step      what Patroni is told                          until                          or else
+ * step      change in Patroni                             until                          or else
  * AIMED     the standby cluster follows the primary       it streams from there          BACK
  * DEMOTED   the main cluster follows the standby cluster  that has all it acknowledged   BACK
- * PROMOTED  the standby cluster is the main one           it takes writes                again
- * BACK      the main cluster is the main one              it takes writes                again
+ * PROMOTED  the standby cluster is the main one           it is writable                 again
+ * BACK      the main cluster is the main one              it is writable                 again
  * </pre>
  *
- * <p>Invariant: a step is recorded before Patroni is told, and of PROMOTED and BACK only one ever
- * is. So whoever leads next goes on with it, and never do both clusters take writes.
+ * <p>Invariant: a step is recorded before it is sent, and of PROMOTED and BACK only one ever
+ * is. So any leader instance can resume it, and the two clusters never both accept writes.
  */
 final class ClusterSwitchoverRun {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
@@ -54,12 +54,16 @@ final class ClusterSwitchoverRun {
   /** A receiver that lost its sender tries again after 5 s, by default. */
   private static final Duration AIMING = Duration.ofSeconds(30);
 
-  /** Nobody writes meanwhile; the old primary has to start, and replay since its checkpoint. */
+  /**
+ * Writes are down meanwhile. The former primary must restart and replay from its checkpoint.
+ */
   private static final Duration CATCHING_UP = Duration.ofMinutes(2);
 
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
-  /** Somebody has to see to it then. */
+  /**
+ * After this time an operator must intervene.
+ */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   private final Means means;
@@ -74,12 +78,14 @@ final class ClusterSwitchoverRun {
     this.orders = orders;
   }
 
-  /** Begins, or goes on with what another observer began. */
+  /**
+ * Starts the switchover, or resumes it at the recorded step.
+ */
   void carryOut(PlacedOrder ordered, ClusterSwitchover across, ClusterObserved seen)
       throws InterruptedException {
     ClusterObserved standby = means.watches().cluster(across.to()).orElse(null);
     if (standby == null || !looked(seen) || !looked(standby)) {
-      return; // It is offered again until it has expired.
+      return; // The operation is retried until it expires.
     }
     long token = means.leadership().token();
     Begun begun = across.begun();
@@ -89,13 +95,13 @@ final class ClusterSwitchoverRun {
       } else {
         NodeObservations led = seen.observations().node(begun.leader()).orElse(null);
         if (led == null) {
-          String why = "the server that led is not in the inventory any more: see who leads";
+          String why = "the former leader is no longer in the inventory; check which node is the primary";
           means
               .records()
               .answer(ordered, ClusterSwitchoverRules.ended(Outcome.NOTHING, why), token);
           return;
         }
-        // Whoever wanted it an hour ago may not want it now: from PROMOTED on there is no way back.
+        // Roll back a stale request, unless it has reached PROMOTED, which is irreversible.
         Begun now = across.late() && begun.step() != Step.PROMOTED ? begun.at(Step.BACK) : begun;
         means.records().intend(ordered, now, token);
         OpenIncident open = state.carriedOn(begun.incident(), led.node().name());
@@ -103,7 +109,7 @@ final class ClusterSwitchoverRun {
       }
     } catch (LedgerException error) {
       means.errors().failed("record a cluster switchover step", error);
-      // Whoever leads goes on with the step that is recorded.
+      // The leader instance resumes at the recorded step.
     }
   }
 
@@ -130,7 +136,7 @@ final class ClusterSwitchoverRun {
       Begun begun = new Begun(Step.AIMED, means.emitter().newId(), leader.id(), before);
       means.records().intend(ordered, begun, token);
       OpenIncident open = state.ordered(ordered, decision, begun.incident(), main);
-      // Whoever leads after this observer ends it.
+      // Lets a later leader instance close the incident.
       state.keep(open);
       new Course(ordered.at(begun), across.to(), begun, open, token).follow();
     }
@@ -141,7 +147,9 @@ final class ClusterSwitchoverRun {
     boolean now() throws InterruptedException;
   }
 
-  /** From the step that is recorded to the end. */
+  /**
+ * Executes the steps from the recorded one to the end.
+ */
   private final class Course {
     private final ClusterId main;
     private final ClusterId standby;
@@ -155,7 +163,7 @@ final class ClusterSwitchoverRun {
     /** With the step that is taken. */
     private Begun at;
 
-    private String givenUp = "it was given up";
+    private String givenUp = "the switchover was abandoned";
 
     Course(PlacedOrder ordered, ClusterId standby, Begun at, OpenIncident open, long token) {
       this.main = ordered.cluster();
@@ -178,12 +186,12 @@ final class ClusterSwitchoverRun {
                 () ->
                     ClusterSwitchoverRules.follower(seen(standby), primary).isPresent()
                         && stillLeads());
-        next(streams, Step.DEMOTED, "did not stream from the primary itself", AIMING);
+        next(streams, Step.DEMOTED, "did not stream directly from the primary", AIMING);
       }
       if (at.step() == Step.DEMOTED) {
         Map<String, @Nullable Object> demotion = at.before().turned(leaderFirst()).demotion();
         boolean received = until(CATCHING_UP, main, demotion, this::received);
-        next(received, Step.PROMOTED, "did not have all that was acknowledged", CATCHING_UP);
+        next(received, Step.PROMOTED, "did not receive all acknowledged commits", CATCHING_UP);
       }
       if (at.step() == Step.PROMOTED) {
         promote();
@@ -203,7 +211,9 @@ final class ClusterSwitchoverRun {
       return means.watches().cluster(cluster).orElseThrow().observations();
     }
 
-    /** Whoever was promoted meanwhile may have acknowledged more. */
+    /**
+ * A node that was promoted meanwhile may have acknowledged more commits.
+ */
     private boolean stillLeads() throws InterruptedException {
       Cluster cluster = seen(main).cluster();
       return means
@@ -229,13 +239,15 @@ final class ClusterSwitchoverRun {
         open.phase(
             IncidentPhase.QUIESCED,
             means.observer(),
-            old.node().name() + " takes no more writes",
+            old.node().name() + " no longer accepts writes",
             Map.of("node", old.node().name()));
       }
       return ClusterSwitchoverRules.received(seen(main), at.leader(), heir()) && stillLeads();
     }
 
-    /** Whom Patroni would promote, alone; nobody while it is paused or silent, and would not. */
+    /**
+ * Returns only the node that Patroni would promote; none if Patroni is paused or unavailable.
+ */
     private ClusterObservations heir() throws InterruptedException {
       ClusterObservations seen = seen(standby);
       PatroniCluster says = means.patroni().look(seen.cluster());
@@ -255,7 +267,7 @@ final class ClusterSwitchoverRun {
       open.phase(
           IncidentPhase.WRITABLE,
           means.observer(),
-          writer.name() + " takes writes",
+          writer.name() + " accepts writes",
           open.withOutage("rto_ms", Map.of("node", writer.name())));
       Cluster old = seen(main).cluster();
       String slot = at.before().slot();
@@ -274,14 +286,14 @@ final class ClusterSwitchoverRun {
       state.completed();
       end(
           Outcome.SWITCH_OVER,
-          "%s is the main cluster, and %s takes writes%s%s"
+          "%s is the main cluster, and %s accepts writes%s%s"
               .formatted(
                   seen(standby).cluster().name(),
                   writer.name(),
-                  streams ? "" : "; " + follower.name() + " does not stream from there yet",
+                  streams ? "" : "; " + follower.name() + " is not streaming from it yet",
                   released
                       ? ""
-                      : "; take %s out of the slots of %s, where it keeps WAL"
+                      : "; remove %s from the slots of %s, because it retains WAL"
                           .formatted(slot, old.name())));
     }
 
@@ -311,18 +323,20 @@ final class ClusterSwitchoverRun {
         state.completed();
         end(
             Outcome.NOTHING,
-            "%s; %s takes writes as before%s"
+            "%s; %s accepts writes as before%s"
                 .formatted(
                     givenUp,
                     writer.name(),
                     redirected
                         ? ""
-                        : ", and %s still follows that server itself: see its standby_cluster"
+                        : ", and %s still streams directly from that server; check its standby_cluster setting"
                             .formatted(seen(standby).cluster().name())));
       }
     }
 
-    /** Somebody else has decided meanwhile who takes writes, maybe for hours. */
+    /**
+ * Returns whether the other cluster was made writable during an interruption.
+ */
     private boolean isOverruled() {
       return writer(at.step() == Step.PROMOTED ? main : standby) != null;
     }
@@ -332,11 +346,9 @@ final class ClusterSwitchoverRun {
     }
 
     /**
-     * Has a cluster take writes, as long as the other one does not: somebody may have changed both
-     * since this was recorded.
-     *
-     * @return who does; null where it came to nothing, which is told
-     */
+ * Makes a cluster writable, unless the other one already is.
+ * @return the writable node; null after recording a failure
+ */
     private @Nullable Node lead(
         ClusterId cluster, Map<String, @Nullable Object> config, ClusterId other)
         throws LedgerException, InterruptedException {
@@ -350,19 +362,18 @@ final class ClusterSwitchoverRun {
       }
       String why =
           stray == null
-              ? seen(cluster).cluster().name() + " takes no writes"
-              : stray.name() + " takes writes, and was not told to";
+              ? seen(cluster).cluster().name() + " does not accept writes"
+              : stray.name() + " unexpectedly accepts writes";
       state.blocked(open, ClusterSwitchoverRules.RULE, why);
       state.keep(open);
-      end(Outcome.NOTHING, why + ": see who leads, and what Patroni says of standby_cluster");
+      end(Outcome.NOTHING, why + "; check which node is the primary, and Patroni's standby_cluster setting");
       return null;
     }
 
     /**
-     * Tells Patroni until it has taken it, and waits for what is to come of that.
-     *
-     * @param config empty where it was told already
-     */
+ * Sends the change until Patroni accepts it, then waits for the condition.
+ * @param config empty to wait only
+ */
     private boolean until(
         Duration limit, ClusterId cluster, Map<String, @Nullable Object> config, Reached reached)
         throws LedgerException, InterruptedException {
@@ -371,7 +382,7 @@ final class ClusterSwitchoverRun {
       boolean told = config.isEmpty();
       for (long now = begun; now - begun < limit.toNanos(); now = means.time().nanoTime()) {
         if (!means.leadership().leading() || means.leadership().token() != token) {
-          throw new LedgerException(LedgerException.Kind.NOT_LEADING, "another observer leads");
+          throw new LedgerException(LedgerException.Kind.NOT_LEADING, "this instance is no longer the leader");
         }
         if (!told && isOverruled()) {
           return false;
@@ -388,7 +399,9 @@ final class ClusterSwitchoverRun {
       return false;
     }
 
-    /** Whoever was paused between the record and the request does not send it any more. */
+    /**
+ * Records the intent and sends the change, unless the intent has become stale.
+ */
     private boolean tell(ClusterId cluster, Map<String, @Nullable Object> config)
         throws LedgerException, InterruptedException {
       Cluster of = seen(cluster).cluster();

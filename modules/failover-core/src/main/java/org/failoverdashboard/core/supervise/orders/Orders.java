@@ -20,7 +20,9 @@ import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out what people ordered of one cluster, or refuses it with the reason. */
+/**
+ * Holds one cluster's pending operation, executes switchovers and records refusals.
+ */
 public final class Orders {
   private final Means means;
   private final Situation situation;
@@ -35,29 +37,37 @@ public final class Orders {
     this.preflight = preflight;
   }
 
-  /** Called from any thread; what is ordered again while it waits here is the same. */
+  /**
+ * Queues an operation. Any thread may call this, also repeatedly.
+ */
   public void offer(PlacedOrder ordered) {
     waiting.set(ordered);
   }
 
-  /** Handed out once; while it is recorded as waiting, it is offered again and again. */
+  /**
+ * Removes and returns the queued operation. It is queued again while it is stored as pending.
+ */
   public Optional<PlacedOrder> take() {
     return Optional.ofNullable(waiting.getAndSet(null));
   }
 
-  /** The order that waits, where it names the primary. */
+  /**
+ * Returns the queued operation if it is an adoption.
+ */
   public Optional<PlacedOrder> naming() {
     return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == PlacedOrder.Kind.ADOPT);
   }
 
-  /** It may not be carried out. */
+  /**
+ * Records that the operation is refused.
+ */
   public void refuse(PlacedOrder ordered, Decision decision, long token) {
     try {
       means.records().answer(ordered, decision, token);
       state.refused(ordered, decision);
     } catch (LedgerException error) {
       means.errors().failed("record a refused operation", error);
-      // It stays recorded as waiting, and is offered again until it has expired.
+      // The operation stays pending, and is retried until it expires.
     }
   }
 
@@ -67,7 +77,9 @@ public final class Orders {
         : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
   }
 
-  /** The servers are asked first: once the writers are gone it is too late to find out. */
+  /**
+ * Checks readiness before writes are stopped, then executes the switchover.
+ */
   public void switchOver(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
     Readiness readiness = preflight.now(seen);
     long token = means.leadership().token();
@@ -79,7 +91,7 @@ public final class Orders {
       return;
     }
     if (preflight.hold(seen).watchedOnly()) {
-      return; // It stays recorded as waiting, and is refused with the reason when it comes again.
+      return; // The next attempt refuses the operation with the reason.
     }
     try {
       UUID incident = means.emitter().newId();
@@ -88,7 +100,7 @@ public final class Orders {
       state.switchOver(claim, state.ordered(ordered, decision, claim), Switchover::begin);
     } catch (LedgerException error) {
       means.errors().failed("start a switchover", error);
-      // It stays recorded as waiting, and is offered again until it has expired.
+      // The operation stays pending, and is retried until it expires.
     }
   }
 }

@@ -8,9 +8,13 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** Takes orders for the clusters that Patroni fails over, and decides about them itself. */
+/**
+ * The client for the REST API of clusters that Patroni manages.
+ */
 public interface Patroni {
-  /** No cluster is its. */
+  /**
+ * Manages no cluster.
+ */
   Patroni NONE =
       new Patroni() {
         @Override
@@ -20,55 +24,56 @@ public interface Patroni {
 
         @Override
         public PatroniCluster look(Cluster cluster) {
-          return PatroniCluster.silent("nobody said where it is");
+          return PatroniCluster.silent("no Patroni API is configured");
         }
 
         @Override
         public Answer order(
             Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target) {
-          return new Answer(false, false, "nobody said where it is");
+          return new Answer(false, false, "no Patroni API is configured");
         }
       };
 
   /**
-   * What came of an order.
-   *
-   * @param begun false where it refused, and touched nothing
-   * @param words its own
-   */
+ * Patroni's response.
+ * @param begun false if Patroni refused and changed nothing
+ * @param words Patroni's message
+ */
   record Answer(boolean done, boolean begun, String words) {}
 
-  /** Whether somebody declared where it takes orders for that cluster. */
+  /**
+ * Returns whether a Patroni API is configured for the cluster.
+ */
   boolean decides(ClusterId cluster);
 
-  /** What it says of its members; changes nothing. */
+  /**
+ * Reads the members' status.
+ */
   PatroniCluster look(Cluster cluster) throws InterruptedException;
 
   /**
-   * Returns when it is through, after half a minute or so at the latest.
-   *
-   * @param wanted SWITCH_OVER or FAIL_OVER
-   * @param known what it said of its members; by the leader among them no switchover is carried out
-   *     twice
-   * @param target who is to lead; null when it is to choose
-   */
+ * Requests a change of leader and waits for it, for about 30 s at most.
+ * @param wanted SWITCH_OVER or FAIL_OVER
+ * @param known the members' status; naming its leader prevents a duplicate switchover
+ * @param target null to let Patroni choose
+ */
   Answer order(Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target)
       throws InterruptedException;
 
-  /** Its dynamic configuration; empty where nobody answers. */
+  /**
+ * Returns the dynamic configuration; empty if no member responds.
+ */
   default Map<String, Object> config(Cluster cluster) throws InterruptedException {
     return Map.of();
   }
 
   /**
-   * Changes its dynamic configuration.
-   *
-   * @param first who is asked first: it acts on that at once, the others within its {@code
-   *     loop_wait}; null for the published primary
-   * @param config what is changed of it; null takes away
-   */
+ * Patches the dynamic configuration.
+ * @param first the member to contact first, which applies it before {@code loop_wait}; null for the published primary
+ * @param config the changes; a null value removes a key
+ */
   default Answer change(Cluster cluster, @Nullable Node first, Map<String, @Nullable Object> config)
       throws InterruptedException {
-    return new Answer(false, false, "its configuration cannot be changed from here");
+    return new Answer(false, false, "this client cannot change Patroni's configuration");
   }
 }

@@ -35,8 +35,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands an order to Patroni, which decides about the cluster, and tells how it goes on by what the
- * servers show. Nothing is done to them from here: who takes writes in the end is published.
+ * Delegates a switchover or failover to Patroni and records its progress from the probes. It changes no server, and publishes the node that accepts writes at the end.
  */
 public final class PatroniRun {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
@@ -44,7 +43,9 @@ public final class PatroniRun {
   /** Patroni starts the old primary as a standby afterwards, and may have to rewind it first. */
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
-  /** Whoever reads the records takes it for lost then. */
+  /**
+ * After this time the stored operation counts as abandoned.
+ */
   private static final Duration LONGEST = Duration.ofMinutes(3);
 
   private final Means means;
@@ -68,7 +69,9 @@ public final class PatroniRun {
     this.clusters = new ClusterSwitchoverRun(means, situation, state, orders);
   }
 
-  /** Whether that is for Patroni to decide. */
+  /**
+ * Returns whether Patroni executes this operation.
+ */
   public boolean takes(PlacedOrder ordered) {
     return switch (ordered.kind()) {
       case SWITCHOVER, DRILL, FAILOVER ->
@@ -78,9 +81,8 @@ public final class PatroniRun {
   }
 
   /**
-   * Publishes no primary where the published one streams from a server of another cluster that
-   * takes writes: people promoted the standby cluster, and this one follows it now.
-   */
+ * Clears the published primary if it streams from another cluster's primary, as after a manual promotion of the standby cluster.
+ */
   public void withdraw(ClusterObservations seen, long token) {
     HostPort from =
         seen.primary()
@@ -106,7 +108,7 @@ public final class PatroniRun {
         means.records().withdraw(seen.cluster().id(), token);
       } catch (LedgerException error) {
         means.errors().failed("withdraw the primary", error);
-        // It is tried again at the next look.
+        // The next decision retries.
       }
     }
   }
@@ -129,7 +131,7 @@ public final class PatroniRun {
     try {
       Begun begun = begin(ordered, decision, snapshot, token);
       OpenIncident open = begun.open();
-      // Whoever leads after this observer ends it.
+      // Lets a later leader instance close the incident.
       state.keep(open);
       boolean planned = decision.outcome() == Outcome.SWITCH_OVER;
       Course course = new Course(snapshot.observations(), planned, open, token);
@@ -145,7 +147,7 @@ public final class PatroniRun {
       end(ordered, decision, course, course.follow(answer), token);
     } catch (LedgerException error) {
       means.errors().failed("hand an operation to Patroni", error);
-      // It stays recorded as waiting, and is offered again until it has expired.
+      // The operation stays pending, and is retried until it expires.
     }
   }
 
@@ -163,13 +165,14 @@ public final class PatroniRun {
   }
 
   /**
-   * An order on record as handed over.
-   *
-   * @param nanos before it was recorded
-   */
+ * An operation that is recorded as handed over.
+ * @param nanos the time just before it was recorded
+ */
   private record Begun(OpenIncident open, long nanos) {}
 
-  /** From its record on nobody else hands it over: a second one would send the primary back. */
+  /**
+ * Records the handover first, because a duplicate request would switch the primary back.
+ */
   private Begun begin(PlacedOrder ordered, Decision decision, Snapshot snapshot, long token)
       throws LedgerException {
     if (decision.outcome() == Outcome.FAIL_OVER) {
@@ -186,14 +189,13 @@ public final class PatroniRun {
   }
 
   /**
-   * Whoever was paused between the record and the effect does not ask any more: the order may have
-   * expired since, or the cluster may be paused. Whatever happens, there is an answer.
-   */
+ * Sends the request unless its intent is stale: the operation may have expired, or the cluster may be paused. Always returns a result.
+ */
   private Answer ask(Cluster cluster, Decision decision, PatroniCluster patroni, Begun begun)
       throws InterruptedException {
     if (means.time().nanoTime() - begun.nanos() >= means.patience().intent().toNanos()) {
       return new Answer(
-          false, false, "it was not asked, since the record of it took too long: order it again");
+          false, false, "the request was not sent, because recording it took too long; submit it again");
     }
     Node target = Optional.ofNullable(decision.subject()).flatMap(cluster::node).orElse(null);
     try {
@@ -204,9 +206,8 @@ public final class PatroniRun {
   }
 
   /**
-   * What the servers show counts more than an answer that came too late, or not at all. What was
-   * refused was not done, whomever Patroni promoted by itself meanwhile.
-   */
+ * Records the result. The servers' state overrides a late or missing response, but a refusal stands even if Patroni promoted a node on its own.
+ */
   private void end(
       PlacedOrder ordered, Decision decision, Course course, Answer answer, long token) {
     String words = "Patroni: " + answer.words();
@@ -219,15 +220,19 @@ public final class PatroniRun {
       means.records().answer(ordered, PatroniRules.ended(decision, outcome, words), token);
     } catch (LedgerException error) {
       means.errors().failed("record Patroni's result", error);
-      // Whoever reads it finds that it was handed over and has no answer.
+      // The operation stays recorded as handed over, without a result.
     }
   }
 
-  /** The way of the cluster from its old primary to the next, as it is seen and told. */
+  /**
+ * Tracks the change of primary and records its phases.
+ */
   private final class Course {
     private final @Nullable NodeId old;
 
-    /** Whoever took writes before the order is not there because of it. */
+    /**
+ * Nodes that already accepted writes before the request.
+ */
     private final Set<NodeId> writers;
 
     private final boolean planned;
@@ -238,7 +243,9 @@ public final class PatroniRun {
     private @Nullable Node heir;
     private boolean settled;
 
-    /** Those that streamed from the heir when it was last seen to lead. */
+    /**
+ * The standbys last seen streaming from the new primary.
+ */
     private List<Node> following = List.of();
 
     Course(ClusterObservations before, boolean planned, OpenIncident open, long token) {
@@ -256,10 +263,9 @@ public final class PatroniRun {
     }
 
     /**
-     * Whether it came to what was ordered.
-     *
-     * @param to null when Patroni was to choose
-     */
+ * Returns whether the requested node became the primary.
+ * @param to null for any node
+ */
     boolean led(@Nullable NodeId to) {
       Node next = heir;
       return next != null && (to == null || to.equals(next.id()));
@@ -279,7 +285,7 @@ public final class PatroniRun {
             return answer;
           }
         } else if (now - begunNanos > LONGEST.toNanos()) {
-          return new Answer(false, true, "nothing was heard of the request");
+          return new Answer(false, true, "no response to the request");
         }
         means.time().sleep(BETWEEN_LOOKS);
       }
@@ -293,7 +299,7 @@ public final class PatroniRun {
         open.phase(
             IncidentPhase.QUIESCED,
             means.observer(),
-            before.node().name() + " takes no more writes",
+            before.node().name() + " no longer accepts writes",
             Map.of("node", before.node().name()));
       }
       seen.nodes().stream()
@@ -311,7 +317,7 @@ public final class PatroniRun {
       open.phase(
           IncidentPhase.WRITABLE,
           means.observer(),
-          node.name() + " takes writes",
+          node.name() + " accepts writes",
           open.withOutage("rto_ms", Map.of("node", node.name())));
       if (!adopted) {
         Snapshot snapshot = situation.snapshot(now);
@@ -325,7 +331,9 @@ public final class PatroniRun {
       }
     }
 
-    /** Those that do not stream from it yet; nobody waits for a primary that was lost. */
+    /**
+ * Returns the nodes that are not streaming yet, except a failed former primary.
+ */
     private List<Node> follow(ClusterObservations seen, Node primary, int timeline) {
       Map<Boolean, List<Node>> streaming =
           seen.nodes().stream()

@@ -10,14 +10,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a person ordered to be done to a cluster.
- *
- * @param id of the order; also of the failover or switchover that carries it out, so that this
- *     happens once whoever leads
- * @param target the standby to promote, null when the best one is meant; or the node to adopt
- * @param lifts what of that which forbids it is lifted, each by its id
- * @param approved whether another person agreed that data may be lost
- * @param across of a switchover to another cluster; null within this one
+ * An operation that a user has requested and that is waiting to be executed.
+ * @param id also the id of the resulting failover or switchover, so that it runs only once
+ * @param target the node to promote or adopt; null for the best candidate
+ * @param lifts the ids of the overridden guards
+ * @param approved whether a second user approved possible data loss
+ * @param across the state of a switchover to another cluster; otherwise null
  */
 public record PlacedOrder(
     UUID id,
@@ -33,15 +31,23 @@ public record PlacedOrder(
   public enum Kind {
     SWITCHOVER,
     FAILOVER,
-    /** A switchover to see whether it works; there, and later back. */
+    /**
+ * A test switchover, followed by a switchover back.
+ */
     DRILL,
-    /** The node that is named takes writes, and is the primary whatever the records say. */
+    /**
+ * Publishes the named node as the primary.
+ */
     ADOPT,
-    /** The primary confirms commits that no standby holds. */
+    /**
+ * Lets the primary acknowledge commits without a synchronous standby.
+ */
     COMMIT_ALONE
   }
 
-  /** Without anybody's approval. */
+  /**
+ * Creates an operation without an approval.
+ */
   public PlacedOrder(
       UUID id,
       ClusterId cluster,
@@ -57,7 +63,9 @@ public record PlacedOrder(
     lifts = Set.copyOf(lifts);
   }
 
-  /** This order once that step is recorded. */
+  /**
+ * Returns a copy at the given step.
+ */
   PlacedOrder at(ClusterSwitchover.Begun begun) {
     return new PlacedOrder(
         id,
@@ -71,7 +79,9 @@ public record PlacedOrder(
         new ClusterSwitchover(Objects.requireNonNull(across).to(), begun));
   }
 
-  /** As the rules take it. */
+  /**
+ * Returns the request in the form that the rules use.
+ */
   public Order order() {
     return new Order(by, reason, target, lifts);
   }

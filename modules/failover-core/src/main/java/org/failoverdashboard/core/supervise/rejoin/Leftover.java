@@ -6,16 +6,13 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that was a primary and does not stream as a standby yet.
- *
- * @param failover that left it behind; null of one that was fenced without any, as after a
- *     promotion by hand, an order to adopt another, or a start without {@code standby.signal}
- * @param incident of that failover; null without one
- * @param term of the cluster as it is read, in which no failover runs
- * @param primary of the cluster as it is read
- * @param node the old primary, or one that was promoted after it and died before it was published
- * @param passedOver whether it is the latter
- * @param awaited the new primary's commits wait for a synchronous standby, which it may become
+ * A former primary that has not yet rejoined as a standby.
+ * @param failover the failover that replaced it; null if it was fenced without one
+ * @param incident that failover's incident, or null
+ * @param term the cluster's current term, in which no failover is running
+ * @param primary the current primary
+ * @param passedOver whether the node was promoted but failed before it was published
+ * @param awaited whether the primary's commits are waiting for a synchronous standby
  */
 public record Leftover(
     @Nullable UUID failover,

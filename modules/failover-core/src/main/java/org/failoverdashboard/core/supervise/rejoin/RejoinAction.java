@@ -4,22 +4,22 @@ import java.util.function.Consumer;
 import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Makes an old primary a standby again, on its host. */
+/**
+ * Rebuilds a former primary as a standby, on its host.
+ */
 @FunctionalInterface
 public interface RejoinAction {
   /**
-   * What came of it.
-   *
-   * @param output for people, shortened
-   */
+ * The result of a rejoin.
+ * @param output the command's output, truncated
+ */
   record Result(boolean succeeded, String output) {}
 
   /**
-   * Begins, and returns at once.
-   *
-   * @param applicationName by which it has to stream from the primary
-   * @param ended is told once, from whichever thread
-   */
+ * Starts the rejoin without blocking.
+ * @param applicationName the name that the standby must stream with
+ * @param ended called once, from any thread
+ */
   void begin(
       Cluster cluster, Node node, Node primary, String applicationName, Consumer<Result> ended);
 }

@@ -36,31 +36,24 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings old primaries, promoted ones that were passed over, and standbys that went on with an old
- * primary, back as standbys, by the admin's command, and says when one has come back. Whoever may
- * hold the only copy of acknowledged rows is left to people, since the command may rewind it in
- * place: such a standby, and a primary that was fenced without a failover.
- *
- * <p>Invariants: a node that takes writes is never touched here; it is fenced first. And none is
- * touched because a failover cut it: it would confirm again what the primary that is being replaced
- * writes. So what is seen is seen before it is asked whether a failover runs, and a later term than
- * the one that is seen makes it worthless; and a failover that begins while a command runs leaves
- * its node alone, until the command has started it as a standby.
+ * Runs the configured rejoin command for former primaries and diverged standbys, and records when they have rejoined. A node that may hold the only copy of acknowledged rows is left to an operator, because the command may rewind it.
+ * <p>Invariants: a writable node is never touched; it is fenced first. A standby that a failover detached is never touched either, because it would acknowledge the former primary's commits again. Observations are therefore read before the failover state, and discarded if the term has changed. A failover skips a node until its running command has started it as a standby.
  */
 public final class Rejoiner {
-  /** A base copy takes cores, disks and lines; the first writes on the new primary come first. */
+  /**
+ * Lets the first writes on the new primary finish before a base backup competes with them.
+ */
   private static final Duration CALM = Duration.ofSeconds(1);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /**
-   * A node that has to be made a standby anew.
-   *
-   * @param applicationName by which it has to stream from the primary
-   * @param incident what its events belong to; null when there is none
-   * @param why beside its having been a primary; empty for that alone
-   * @param onlyCopy whether people have to see first which rows are on it alone
-   */
+ * A node that must be rebuilt as a standby.
+ * @param applicationName the name that it must stream with
+ * @param incident the incident for its events, or null
+ * @param why an additional reason; may be empty
+ * @param onlyCopy whether it may hold rows that no other node has
+ */
   private record Stranded(
       Cluster cluster,
       Node node,
@@ -109,12 +102,14 @@ public final class Rejoiner {
   private final Time time;
   private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
 
-  /** When the command began that works on a node. One that only fails to return is not here. */
+  /**
+ * The start time of each running command, until its node streams.
+ */
   private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
 
   /**
-   * @param rejoining empty when nothing is configured: then people are told what to do
-   */
+ * @param rejoinAction empty if no command is configured; an event then gives the manual steps
+ */
   public Rejoiner(
       Records records,
       ClusterWatches watches,
@@ -135,9 +130,8 @@ public final class Rejoiner {
   }
 
   /**
-   * Looks after everyone that does not stream yet. Also an observer that does not lead has to know
-   * who that is: it shows people what it sees, and may have been started since.
-   */
+ * Checks all nodes that have not rejoined. Every instance updates its display; only the leader instance acts.
+ */
   public void tend() throws LedgerException {
     List<ClusterObservations> seen =
         watches.all().stream().map(ClusterObserved::observations).toList();
@@ -168,7 +162,9 @@ public final class Rejoiner {
         .collect(toUnmodifiableSet());
   }
 
-  /** Whoever leads or streams is worked on no more: what a command still does is only waiting. */
+  /**
+ * Ends the work on nodes that stream or are the primary, even if their command is still running.
+ */
   private void settle(ClusterObservations cluster) {
     NodeObservations primary = cluster.primary().orElse(null);
     for (NodeObservations node : cluster.nodes()) {
@@ -194,7 +190,7 @@ public final class Rejoiner {
       return;
     }
     if (Succession.letsUsNotIn(old) && !old.node().maintenance() && !cluster.sends(primary, old)) {
-      // An observer that was started since does not know of it what it was.
+      // An instance that started later does not know the node's former role.
       situation.notFenced(old.node().id(), old.failure().orElseThrow().kind().words());
     }
     boolean leadsAgain = old.node().equals(primary.node());
@@ -221,7 +217,9 @@ public final class Rejoiner {
     }
   }
 
-  /** Once is enough: somebody may keep it as it is for a while. */
+  /**
+ * Reports only once, because an operator may keep the node as it is.
+ */
   private boolean isTold(NodeObservations node, NodeObservations primary) {
     return lastTowards(primary, attempts.get(node.node().id())).isPresent();
   }
@@ -233,11 +231,8 @@ public final class Rejoiner {
   }
 
   /**
-   * Whether the last attempt has started it as a standby, which may replay for as long as its copy
-   * took, and lets nobody in before it is consistent (PostgreSQL manual, 26.4.3). To try again
-   * would stop that, and copy for ever. An answer that is lost on the way changes nothing; a
-   * refused connection does, and so does another primary, to which nobody leads it.
-   */
+ * Returns whether the last attempt started the node as a standby that is still recovering (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout does not change this result; a refused connection or a new primary does.
+ */
   private boolean isComingBack(NodeObservations node, NodeObservations primary) {
     Attempts made = attempts.get(node.node().id());
     Attempt last = lastTowards(primary, made).orElse(null);
@@ -270,9 +265,8 @@ public final class Rejoiner {
   }
 
   /**
-   * The record is asked whether the cluster is still as it was seen: the standby may have been cut
-   * by a failover since.
-   */
+ * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it since.
+ */
   private void tend(LostStandby lost) throws LedgerException {
     Cluster cluster = lost.cluster().cluster();
     Node node = lost.node();
@@ -284,8 +278,8 @@ public final class Rejoiner {
       return;
     }
     if (!lost.isSpare(records.timelinesLeftWhole(cluster.id()))) {
-      // People are told (see Followers). Its calm passes meanwhile: an old primary that comes back
-      // bears witness for a moment only, since it is made a standby as well.
+      // The standby repointer reports this case. Start the initial delay now: a returning
+// former primary provides evidence only briefly before it is rebuilt too.
       attempts.putIfAbsent(node.id(), calm());
       return;
     }
@@ -356,17 +350,18 @@ public final class Rejoiner {
           node,
           "node.rejoin_needed",
           node.name()
-              + " must be made a standby of "
+              + " must be rebuilt as a standby of "
               + stranded.primary().name()
-              + " on its host "
+              + " on host "
               + node.address().host()
               + (stranded.applicationName().equals(node.name())
                   ? ""
                   : " with application_name=" + stranded.applicationName())
-              + ", by rejoin.sh (docs/rejoin.md), pg_rewind or a new copy"
+              + ", using rejoin.sh (docs/rejoin.md), pg_rewind or a new base backup"
               + (stranded.why().isEmpty() ? ": " : stranded.why() + "; ")
               + (stranded.onlyCopy()
-                  ? "it took writes beside that one, and rows that are on it alone are lost then"
+                  ? "it accepted writes as a second primary, so save any rows that exist"
++ " only there first"
                   : "no rejoin command is configured"));
       return;
     }
@@ -391,7 +386,9 @@ public final class Rejoiner {
             result -> ended(stranded, begun, result));
   }
 
-  /** Once its node has streamed, another command may work on that, and this one cannot fail. */
+  /**
+ * Records the result. A failure is ignored if the node has already streamed.
+ */
   private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
     Node node = stranded.node();
     if (Long.valueOf(begun).equals(running.get(node.id()))) {
@@ -402,11 +399,11 @@ public final class Rejoiner {
       return;
     }
     String type = result.succeeded() ? "node.rejoin_ended" : "node.rejoin_failed";
-    // What a command prints when all went well is for programs as often as for people.
+    // The output of a successful command is often not meant for users.
     String reason =
         result.succeeded()
-            ? "the rejoin command of " + node.name() + " has ended"
-            : "the rejoin command of " + node.name() + " failed: " + result.output();
+            ? "the rejoin command for " + node.name() + " has finished"
+            : "the rejoin command for " + node.name() + " failed: " + result.output();
     Map<String, Object> payload = Map.of("node", node.name(), "output", result.output());
     write(stranded.incident(), stranded.cluster(), type, reason, payload);
   }

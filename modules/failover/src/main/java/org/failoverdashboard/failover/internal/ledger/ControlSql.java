@@ -11,12 +11,13 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** What the stores of orders, approvals and moves do alike in the control database. */
+/**
+ * Provides transactions, error translation and idempotency lookups for the control database.
+ */
 public final class ControlSql {
   /**
-   * Of data, constraints and statements that are wrong, however often they are sent: PostgreSQL
-   * manual, appendix A, "PostgreSQL Error Codes".
-   */
+ * SQLSTATE classes that a retry cannot fix (PostgreSQL manual, appendix A).
+ */
   private static final Set<String> REFUSALS = Set.of("22", "23", "42");
 
   private ControlSql() {}
@@ -31,7 +32,9 @@ public final class ControlSql {
     T ask() throws SQLException;
   }
 
-  /** For whoever cannot do without the answer. */
+  /**
+ * Runs a query, and translates an SQL error to an unchecked exception.
+ */
   public static <T extends @Nullable Object> T asking(Question<T> question) {
     try {
       return question.ask();
@@ -43,13 +46,15 @@ public final class ControlSql {
   public static ControlDatabaseException unavailable(SQLException failure) {
     String state = String.valueOf(failure.getSQLState());
     if (REFUSALS.stream().noneMatch(state::startsWith)) {
-      return new ControlDatabaseException("The control database does not answer now.", failure);
+      return new ControlDatabaseException("The control database is unavailable. Try again later.", failure);
     }
     String refusal = Sql.why(failure);
-    return new ControlDatabaseException("The control database refused it: " + refusal, failure);
+    return new ControlDatabaseException("The control database rejected the request: " + refusal, failure);
   }
 
-  /** All of it is done, or nothing. */
+  /**
+ * Runs the work in one transaction.
+ */
   public static <T extends @Nullable Object> T transaction(DataSource database, Work<T> work)
       throws SQLException {
     try (Connection connection = database.getConnection()) {
@@ -67,7 +72,9 @@ public final class ControlSql {
     }
   }
 
-  /** What somebody sent, and the key by which it is known when it is sent again. */
+  /**
+ * The sender, idempotency key and digest of a request.
+ */
   public record Sent(Actor by, @Nullable String key, String digest) {}
 
   private record Before(UUID id, String digest) {}
@@ -94,7 +101,7 @@ public final class ControlSql {
             sent.key());
     if (before != null && !before.digest().equals(sent.digest())) {
       throw new InventoryConflictException(
-          "Idempotency-Key", "This key was used for another request; take a new one.");
+          "Idempotency-Key", "This key was used for another request. Use a new key.");
     }
     return before == null ? null : before.id();
   }

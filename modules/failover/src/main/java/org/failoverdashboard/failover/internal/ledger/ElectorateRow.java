@@ -16,7 +16,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/** What a failover is judged by, as it stands in the columns of the table {@code failover}. */
+/**
+ * Maps the pre-failover topology to and from the columns of the {@code failover} table.
+ */
 final class ElectorateRow {
   /** In the order of {@link #values}. */
   static final String COLUMNS =

@@ -16,18 +16,18 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this observer recorded of its failovers, to record it again: a control database that is
- * replicated asynchronously may fail over without its last second (PostgreSQL manual, 26.2.8
- * "Synchronous Replication"). That takes a whole failover with it or only its last records: what
- * the standbys streamed from that are cut, who was promoted, and that it has ended.
- *
- * <p>Invariant: nothing is recorded again of a failover that another observer has gone on with.
+ * Keeps this instance's failover records in memory, and rewrites any that the control database loses. An asynchronously replicated control database can lose its last commits in its own failover (PostgreSQL manual, 26.2.8).
+ * <p>Invariant: a failover that another instance has resumed is never rewritten.
  */
 final class FailoverRedo {
-  /** Who finds more of them gone has other worries. */
+  /**
+ * The maximum number of failovers kept.
+ */
   private static final int KEPT = 100;
 
-  /** Those that are gone, and those that run with no steps but this observer's. */
+  /**
+ * Finds failovers that are missing, or are running with only this instance's steps.
+ */
   private static final String UNFINISHED =
       """
       select known, id is null, (select count(*) from failover_step where failover_id = id)
@@ -78,7 +78,9 @@ final class FailoverRedo {
 
   // ---- what was recorded
 
-  /** One has begun; this makes its row where that is gone, and nothing where another is there. */
+  /**
+ * Remembers a new failover, with the statement that recreates its row if it is missing.
+ */
   synchronized void began(Claim claim, String sql, @Nullable Object... values) {
     recorded.put(claim.id(), new Recorded(claim));
     went(claim, sql, values);
@@ -88,9 +90,8 @@ final class FailoverRedo {
   }
 
   /**
-   * Whether it has begun here: where its record is gone, its order seems to wait again, and whoever
-   * began anew would find the standbys cut.
-   */
+ * Returns whether the failover started here. If its row is lost, its operation looks pending again but must not restart.
+ */
   synchronized boolean hasBegun(UUID failover) {
     return recorded.containsKey(failover);
   }
@@ -115,7 +116,9 @@ final class FailoverRedo {
     note(claim, its -> its.ended = true);
   }
 
-  /** Of one that another observer began nothing is kept: it knows more of it. */
+  /**
+ * Ignores failovers that another instance started.
+ */
   private synchronized void note(Claim claim, Consumer<Recorded> what) {
     Recorded its = recorded.get(claim.id());
     if (its != null) {
@@ -125,15 +128,16 @@ final class FailoverRedo {
 
   // ---- recording it again
 
-  /** Those that are gone, and those that have ended and are recorded as running. */
+  /**
+ * Rewrites failovers that are missing, or that ended but are stored as running.
+ */
   List<Redone> again(long token) throws LedgerException {
     return again(known(), token, false);
   }
 
   /**
-   * That one, also where only steps are missing. Their order says who was chosen last: this is for
-   * whoever is about to go on with it, since nobody else records any meanwhile.
-   */
+ * Rewrites one failover, including missing steps. Step order identifies the chosen node, so only the thread that resumes it may call this.
+ */
   List<Redone> again(Claim claim) throws LedgerException {
     Known one = known().get(claim.id());
     return one == null ? List.of() : again(Map.of(claim.id(), one), claim.token(), true);

@@ -30,7 +30,9 @@ final class FailoverRows {
   private static final String FAILING_OVER =
       "select cluster_id from failover where state = 'RUNNING'";
 
-  /** One that would end later is from before the database's clock was set back. */
+  /**
+ * Ignores end times in the future, which predate a clock correction.
+ */
   private static final String SINCE_LAST =
       """
       select cluster_id, (extract(epoch from clock_timestamp() - max(ended_at)) * 1000)::bigint
@@ -39,10 +41,8 @@ final class FailoverRows {
       """;
 
   /**
-   * A node that was replaced in a later term is left of that one alone, and one that was fenced is
-   * left by itself only where no failover left it. And nothing is left while a failover runs:
-   * whoever is cut then does not stream either.
-   */
+ * Lists each node once: for its latest failover, or else for its fencing. Skips clusters with a running failover, whose standbys are detached on purpose.
+ */
   private static final String LEFTOVERS =
       """
       with replaced as (
@@ -107,7 +107,9 @@ final class FailoverRows {
       where cluster_id = ? and node_id = ? and rejoined_at is null
       """;
 
-  /** With its fences: it is not left by these as soon as it is left by no failover. */
+  /**
+ * Also closes the fencing rows, which would otherwise list the node again.
+ */
   private static final String WITH_FENCES = "with fenced as (" + FENCED_REJOINED + ")";
 
   private static final String REJOINED =

@@ -10,7 +10,9 @@ import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/** The incidents that were told and have not ended. */
+/**
+ * Stores the open incidents in the control database.
+ */
 final class IncidentRows {
   private static final String OPENED =
       """
@@ -19,9 +21,8 @@ final class IncidentRows {
       """;
 
   /**
-   * A thousand clusters may fail together. Whatever they tell leaves most of the connections to the
-   * lease, to failovers and to alerts.
-   */
+ * Leaves most connections to the lease, failovers and alerts when many clusters fail at once.
+ */
   private static final int AT_ONCE = 4;
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -56,11 +57,11 @@ final class IncidentRows {
   private void change(String sql, LeasedStatements.Asking<Integer> change) throws LedgerException {
     try {
       if (!places.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new LedgerException(Kind.UNAVAILABLE, "the control database has too much to write");
+        throw new LedgerException(Kind.UNAVAILABLE, "the control database is overloaded");
       }
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      throw new LedgerException(Kind.UNAVAILABLE, "the program ends", stopped);
+      throw new LedgerException(Kind.UNAVAILABLE, "this instance is shutting down", stopped);
     }
     try {
       statements.asking(sql, change);

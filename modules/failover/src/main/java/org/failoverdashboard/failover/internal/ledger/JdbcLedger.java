@@ -35,7 +35,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/** The record of terms and failovers in the control database. */
+/**
+ * Stores terms and failovers in the control database through JDBC.
+ */
 public final class JdbcLedger implements Records {
   private static final String CLAIM =
       LeasedStatements.HELD
@@ -153,10 +155,12 @@ public final class JdbcLedger implements Records {
           where id = ? and state = 'RUNNING' and exists (select from held)
           """;
 
-  /** One whose publication the control database has lost meanwhile is carried on instead. */
+  /**
+ * A failover whose publication was lost is resumed instead of completed.
+ */
   private static final String COMPLETE = END + "and new_primary is not null";
 
-  private static final String ENDED = "the failover was ended by another";
+  private static final String ENDED = "another instance has ended or taken over the failover";
 
   private final LeasedStatements statements;
   private final FailoverRedo redo;
@@ -170,10 +174,10 @@ public final class JdbcLedger implements Records {
   private final Consumer<Cluster> recovered;
 
   /**
-   * @param holder of the lease: this run of this observer
-   * @param recovered is told of each term that the control database had lost
-   * @param threads for records that are not waited for until they fail
-   */
+ * @param holder this instance's lease holder name
+ * @param recovered receives each lost term that was restored
+ * @param threads runs statements that have a short timeout
+ */
   public JdbcLedger(
       DataSource database,
       String holder,
@@ -198,7 +202,7 @@ public final class JdbcLedger implements Records {
   public Claim claim(UUID id, UUID incident, Electorate electorate, Decision decision, long token)
       throws LedgerException {
     if (redo.hasBegun(id)) {
-      throw new LedgerException(UNAVAILABLE, "its record was lost, and is made again first");
+      throw new LedgerException(UNAVAILABLE, "the failover's record was lost and must be restored first");
     }
     Cluster cluster = electorate.cluster();
     NodeId target = decision.outcome() == Outcome.SWITCH_OVER ? decision.subject() : null;
@@ -268,10 +272,8 @@ public final class JdbcLedger implements Records {
   }
 
   /**
-   * Changes what is recorded of a term. Where none is changed the control database may have failed
-   * over without its last second, and have an earlier term than was committed: terms only grow.
-   * Then no change of this one would ever fit, so that it is recorded again first.
-   */
+ * Runs an update for a term. If no row matches, the control database may have lost that term, so this restores it and retries.
+ */
   private int change(Cluster known, String sql, long token, @Nullable Object... parameters)
       throws LedgerException {
     int changed = statements.update(sql, token, parameters);
@@ -318,7 +320,9 @@ public final class JdbcLedger implements Records {
     }
   }
 
-  /** Whether that order has become a failover here. */
+  /**
+ * Returns whether this instance has started a failover for the operation.
+ */
   public boolean hasBegun(UUID order) {
     return redo.hasBegun(order);
   }
@@ -357,7 +361,7 @@ public final class JdbcLedger implements Records {
   }
 
   private static String notOurs(Cluster cluster) {
-    return "term " + cluster.term() + " of " + cluster.name() + " is not ours to end";
+    return "term " + cluster.term() + " of " + cluster.name() + " cannot be changed: the cluster, the request or the leader instance has changed";
   }
 
   @Override
@@ -379,7 +383,7 @@ public final class JdbcLedger implements Records {
   @Override
   public void publish(Claim claim, Node primary, boolean nothingLost) throws LedgerException {
     UUID node = primary.id().value();
-    record(claim, "this term has a later one by now", PUBLISH, node, nothingLost, claim.id(), node);
+    record(claim, "a later term has started, or this instance is no longer the leader", PUBLISH, node, nothingLost, claim.id(), node);
     redo.published(claim, primary.id());
     inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
@@ -464,25 +468,25 @@ public final class JdbcLedger implements Records {
     return rows.rejoined(leftover);
   }
 
-  /** Tries what needs no lease: whether there is a secret key to keep upstreams with. */
+  /**
+ * Checks that a secret key is available to encrypt upstreams. Needs no lease.
+ */
   public void rehearseSealing() throws LedgerException {
     steps.rehearseSealing();
   }
 
   /**
-   * Asks every question that a failover asks, about a failover that does not exist: nothing is
-   * recorded, but whatever would stand in the way is found before it matters, and nothing is done
-   * for the first time when it counts.
-   */
+ * Runs a failover's statements without matching any row, to find errors early and warm up the code.
+ */
   public void rehearse(long token) throws LedgerException {
-    UUID nobody = new UUID(0, 0);
+    UUID noId = new UUID(0, 0);
     String[] none = {};
     statements.update(
-        CLAIM, token, nobody, -1L, nobody, nobody, nobody, nobody, "", "", null, nobody, "", 0, "",
+        CLAIM, token, noId, -1L, noId, noId, noId, noId, "", "", null, noId, "", 0, "",
         "", none, none, none, false, null, null, null, null, none, "");
-    steps.rehearse(token, nobody);
-    statements.update(PUBLISH, token, nobody, false, nobody, nobody);
-    statements.update(COMPLETE, token, "COMPLETED", null, nobody);
-    statements.update(END, token, "ABANDONED", null, nobody);
+    steps.rehearse(token, noId);
+    statements.update(PUBLISH, token, noId, false, noId, noId);
+    statements.update(COMPLETE, token, "COMPLETED", null, noId);
+    statements.update(END, token, "ABANDONED", null, noId);
   }
 }

@@ -16,8 +16,7 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Statements on the control database that change something only while the lease is held with a
- * token. The check is part of the statement, so that nothing can come between it and the change.
+ * Runs statements that change the control database only while this instance holds the lease. The check is part of each statement, so it is atomic with the change.
  */
 public final class LeasedStatements {
   /** Begins such a statement; takes the lease's name, holder and token as its parameters. */
@@ -39,8 +38,8 @@ public final class LeasedStatements {
   private final String holder;
 
   /**
-   * @param holder of the lease: this run of this observer
-   */
+ * @param holder this instance's lease holder name
+ */
   public LeasedStatements(DataSource database, String holder) {
     this.database = database;
     this.holder = holder;
@@ -154,9 +153,9 @@ public final class LeasedStatements {
 
   private static LedgerException explained(SQLException failure) {
     if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
-      return new LedgerException(NOT_LEADING, "another observer has recorded it", failure);
+      return new LedgerException(NOT_LEADING, "another instance has already recorded this change", failure);
     }
-    return new LedgerException(UNAVAILABLE, "the control database: " + Sql.why(failure), failure);
+    return new LedgerException(UNAVAILABLE, "control database error: " + Sql.why(failure), failure);
   }
 
   private void bind(PreparedStatement statement, long token, @Nullable Object... parameters)

@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** What waits to be carried out, as the observer that leads sees it. */
+/**
+ * Reads and updates pending operations for the leader instance.
+ */
 public final class OrderRows {
   private static final String NOT_BEGUN =
       """
@@ -30,18 +32,15 @@ public final class OrderRows {
       """;
 
   /**
-   * Whoever ordered a primary to go anywhere else wanted it away from where it was then: where a
-   * failover has moved it since, it would be moved twice. While one runs, which may be given up,
-   * the order waits; one that ended in the future is from before the database's clock was set back.
-   * The select does not see what the update beside it changes (PostgreSQL manual, 7.8.4).
-   */
+ * Refuses a switchover without a target if a failover has moved the primary since, and defers it while one is running. End times in the future predate a clock correction. The select does not see the update's changes (PostgreSQL manual, 7.8.4).
+ */
   private static final String WAITING =
       """
       with overtaken as (
         update operation
         set ended_at = clock_timestamp(), ended_as = 'REFUSED', rule = 'switchover-vetoed',
-            outcome = 'a failover came between: see who is the primary now, and order it again if'
-              || ' it is still to move'
+            outcome = 'a failover completed after this request; check the current primary and'
+              || ' request the switchover again if needed'
         where kind in ('SWITCHOVER', 'DRILL') and target is null and %1$s
           and exists (
             select from failover other
@@ -72,10 +71,8 @@ public final class OrderRows {
           """;
 
   /**
-   * Until when an order may be begun; one that was handed to Patroni is under way for as long as
-   * anybody waits for its answer, and a switchover to another cluster until it has ended: nobody
-   * may take writes before. To a release that knows neither it expires as any other does.
-   */
+ * An operation's deadline. It is extended while Patroni's response is awaited, and unlimited once a switchover to another cluster has started. Older releases use the plain expiry.
+ */
   public static final String UNTIL =
       """
       case when operation.successor is not null and operation.step is not null
@@ -113,8 +110,8 @@ public final class OrderRows {
               .formatted(UNTIL);
 
   /**
-   * Publishes no primary; clients are led there again once a node that takes writes is published.
-   */
+ * Clears the published primary, so that no clients are routed to the cluster.
+ */
   private static final String WITHDRAW =
       LeasedStatements.HELD
           + """
@@ -135,7 +132,8 @@ public final class OrderRows {
   void handToPatroni(PlacedOrder ordered, UUID incident, long token) throws LedgerException {
     requireOne(
         statements.update(TO_PATRONI, token, incident, ordered.id()),
-        "the order is not ours to hand over");
+        "the operation is no longer pending, the cluster is paused, or the leader"
++ " instance has changed");
   }
 
   void intend(PlacedOrder ordered, Begun next, long token) throws LedgerException {
@@ -152,7 +150,7 @@ public final class OrderRows {
             next.before().slot(),
             ordered.id(),
             last == null ? null : last.step().name()),
-        "the order is not ours to go on with");
+        "the operation, the cluster or the leader instance has changed");
   }
 
   void withdraw(ClusterId cluster, long token) throws LedgerException {
@@ -168,7 +166,7 @@ public final class OrderRows {
         };
     requireOne(
         statements.update(ANSWER, token, as, decision.rule(), decision.reason(), ordered.id()),
-        "the order is not ours to end");
+        "the operation is no longer pending, or the leader instance has changed");
   }
 
   private static PlacedOrder ordered(ResultSet row) throws SQLException {

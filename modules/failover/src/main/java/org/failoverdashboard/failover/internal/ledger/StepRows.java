@@ -23,7 +23,9 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/** The record of a failover's steps: every intent, before its effect. */
+/**
+ * Stores the intent of each failover step before the step is executed.
+ */
 final class StepRows {
   static final String INTEND =
       LeasedStatements.HELD
@@ -51,7 +53,7 @@ final class StepRows {
       order by known_at desc limit 10
       """;
 
-  private static final UUID NOBODY = new UUID(0, 0);
+  private static final UUID NO_ID = new UUID(0, 0);
 
   private final LeasedStatements statements;
   private final FailoverRedo redo;
@@ -91,7 +93,7 @@ final class StepRows {
     try {
       return sealer.seal(context, secret);
     } catch (MissingSecretException missing) {
-      String reason = "what a standby streams from cannot be kept: " + missing.getMessage();
+      String reason = "cannot encrypt a standby's primary_conninfo: " + missing.getMessage();
       throw new LedgerException(LedgerException.Kind.UNAVAILABLE, reason, missing);
     }
   }
@@ -103,7 +105,7 @@ final class StepRows {
   private void record(Claim claim, List<@Nullable Object[]> rows) throws LedgerException {
     FutureTask<Boolean> recording =
         new FutureTask<>(() -> {
-          String otherwise = "the steps may not be taken by this observer any more";
+          String otherwise = "this instance is no longer the leader, or the failover has ended";
           statements.batch(INTEND, claim.token(), rows, otherwise);
           rows.forEach(row -> redo.intended(claim, INTEND, row));
           return true;
@@ -127,24 +129,28 @@ final class StepRows {
     } catch (TimeoutException silent) {
       recording.cancel(true);
       String reason =
-          "the control database has not answered for " + Ledger.ANSWER.toMillis() + " ms";
+          "the control database did not respond within " + Ledger.ANSWER.toMillis() + " ms";
       throw new LedgerException(LedgerException.Kind.UNAVAILABLE, reason, silent);
     } catch (InterruptedException stopped) {
       recording.cancel(true);
       Thread.currentThread().interrupt();
-      throw new LedgerException(LedgerException.Kind.UNAVAILABLE, "not waited for", stopped);
+      throw new LedgerException(LedgerException.Kind.UNAVAILABLE, "interrupted while waiting for the control database", stopped);
     }
   }
 
-  /** Whether what a standby streams from could be kept. */
+  /**
+ * Checks that upstreams can be encrypted.
+ */
   void rehearseSealing() throws LedgerException {
-    var _ = seal(NOBODY, "");
+    var _ = seal(NO_ID, "");
   }
 
-  /** Asks what recording an intent asks, about a failover that does not exist. */
-  void rehearse(long token, UUID nobody) throws LedgerException {
-    byte[] sealed = seal(nobody, "");
-    statements.update(INTEND, token, Step.CUT.name(), nobody, observer, sealed, nobody);
+  /**
+ * Runs the intent statement without matching any row.
+ */
+  void rehearse(long token, UUID noId) throws LedgerException {
+    byte[] sealed = seal(noId, "");
+    statements.update(INTEND, token, Step.CUT.name(), noId, observer, sealed, noId);
   }
 
   /** What it streamed from last; empty where it was never seen to. */

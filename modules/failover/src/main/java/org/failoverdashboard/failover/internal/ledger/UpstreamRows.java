@@ -15,7 +15,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 
-/** What each standby streams from, its {@code primary_conninfo}; kept encrypted. */
+/**
+ * Stores each standby's {@code primary_conninfo}, encrypted.
+ */
 public final class UpstreamRows implements SlotKeeper.Notes {
   private static final String NOTE =
       """
@@ -34,7 +36,9 @@ public final class UpstreamRows implements SlotKeeper.Notes {
     this.sealer = sealer;
   }
 
-  /** Without those that were sealed with another key: they are noted anew. */
+  /**
+ * Skips values that were encrypted with another key, so that they are stored again.
+ */
   @Override
   public Map<NodeId, String> read() throws SQLException {
     try (Connection connection = database.getConnection();
@@ -55,12 +59,16 @@ public final class UpstreamRows implements SlotKeeper.Notes {
     }
   }
 
-  /** What was known last: the control database may be lost when somebody has to know it. */
+  /**
+ * Returns the cached value, for use while the control database is unavailable.
+ */
   Optional<String> remembered(NodeId node) {
     return Optional.ofNullable(last.get(node));
   }
 
-  /** Without a key nothing is noted: readiness says that no standby could be cut either. */
+  /**
+ * Stores nothing without a secret key. A readiness check reports the missing key.
+ */
   @Override
   public void note(NodeId node, String upstream) throws SQLException {
     byte[] sealed;

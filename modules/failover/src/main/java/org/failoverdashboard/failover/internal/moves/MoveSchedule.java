@@ -41,24 +41,28 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.text.Reasons;
 
 /**
- * Carries out the recorded moves of regions, by one switchover a cluster, a few at a time.
- *
- * <p>Invariant: whoever leads can go on from the control database alone. A switchover is ordered
- * under a key of its own, so that it is ordered once, whoever dies when.
+ * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
+ * <p>Invariant: any leader instance can continue from the control database alone. Each switchover has an idempotency key, so it is submitted only once.
  */
 public final class MoveSchedule {
   private static final Logger LOG = System.getLogger(MoveSchedule.class.getName());
 
-  /** Each of them takes the writers away for a moment, and the servers' hosts may be the same. */
+  /**
+ * Each switchover interrupts writes, and clusters may share hosts.
+ */
   private static final int MOST_AT_ONCE = 8;
 
   /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
   private static final Duration QUICK = Duration.ofMillis(200);
 
-  /** So long the copy of an old primary keeps the neighbours on its hosts from their turn. */
+  /**
+ * How long a rejoin delays other clusters on the same hosts.
+ */
   private static final Duration COPY = Duration.ofMinutes(1);
 
-  /** So often a cluster is ordered to move before a person has to ask for it. */
+  /**
+ * The number of automatic attempts per cluster.
+ */
   private static final int ATTEMPTS = 3;
 
   private final RegionMoves moves;
@@ -90,9 +94,8 @@ public final class MoveSchedule {
   }
 
   /**
-   * Takes over which regions are closed; where this observer leads, orders what is next. Done every
-   * second or so, before orders are handed out.
-   */
+ * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called every second.
+ */
   public void tend() throws SQLException {
     situation.closed(store.closed());
     if (leadership.leading()) {
@@ -117,9 +120,8 @@ public final class MoveSchedule {
   }
 
   /**
-   * The other half of a drill, in the name of whoever ordered it. By what is closed, however long
-   * ago it was emptied: whoever led may have died before this.
-   */
+ * Starts a drill's failback on behalf of its requester. There is no time limit, because the previous leader instance may have failed.
+ */
   private void sendBack(Stored there) throws SQLException {
     RegionMove move = there.move();
     List<String> regions = move.regions();
@@ -133,7 +135,7 @@ public final class MoveSchedule {
     try {
       moves.begin(back, move.orderedBy(), there.responsible(), "back-of-" + move.id());
     } catch (InventoryConflictException | NotInInventoryException gone) {
-      // Somebody has just brought it home, or deleted the region.
+      // A user has just failed back or deleted the region.
       LOG.log(Level.DEBUG, gone.getMessage());
     } catch (ControlDatabaseException away) {
       throw new SQLException(away.getMessage(), away);
@@ -144,18 +146,19 @@ public final class MoveSchedule {
     return reason.substring(0, Math.min(reason.length(), Reasons.LONGEST));
   }
 
-  /** Orders what is next; false when nothing of it moves, waits or is tried again. */
+  /**
+ * Submits the next switchovers. Returns false if no work is left.
+ */
   private boolean goesOn(Stored move, Set<String> busy) throws SQLException {
-    // Whoever waits, perhaps for a server that never returns, keeps nobody from another try.
+    // A waiting cluster must not block the retries of others.
     return orderNext(move, busy) > 0
         || triedAgain(move)
         || move.count(State.MOVING) + move.count(State.WAITING) > 0;
   }
 
   /**
-   * A host has one of its clusters moved at a time, whoever ordered it, and none while it copies an
-   * old primary: writers would wait for its cores and disks.
-   */
+ * Returns the hosts with a running switchover or rejoin. More load there would lengthen the outage.
+ */
   private Set<String> busyHosts(List<Stored> latest) {
     Set<NodeId> copied = situation.workedOnSince(COPY);
     return Stream.concat(
@@ -172,10 +175,9 @@ public final class MoveSchedule {
   }
 
   /**
-   * Returns how many move then.
-   *
-   * @param busy the hosts that are to be left alone; those of whoever is ordered are added
-   */
+ * Submits switchovers and returns how many are running.
+ * @param busy the hosts to skip; updated by this method
+ */
   private long orderNext(Stored move, Set<String> busy) throws SQLException {
     long moveService = move.rows().stream().filter(Row::moves).count();
     int atOnce = atOnce(move.move().clusters());
@@ -217,11 +219,8 @@ public final class MoveSchedule {
   }
 
   /**
-   * How many may move together: one at first, and one more for every two that were quick since the
-   * last that was not. So they never take longer from each other than servers, network and observer
-   * bear. Between continents all take long: quick is whatever took less than twice as long as the
-   * quickest of the same move.
-   */
+ * Returns the concurrency limit: one, plus one for every two consecutive fast switchovers. Fast means at most twice the duration of this move's fastest, which allows for distant regions.
+ */
   static int atOnce(List<Member> clusters) {
     List<Course> courses = clusters.stream().flatMap(MoveSchedule::course).toList();
     Duration limit =
@@ -251,9 +250,8 @@ public final class MoveSchedule {
   }
 
   /**
-   * Whether one that was left behind is ordered again, or may be in a moment: a server, or whoever
-   * led, may only have been busy.
-   */
+ * Retries failed clusters, and returns whether a retry has started or may start soon.
+ */
   private boolean triedAgain(Stored move) throws SQLException {
     boolean open = false;
     for (Row row : move.rows()) {
@@ -276,7 +274,9 @@ public final class MoveSchedule {
         .isPresent();
   }
 
-  /** Whether the old home and its standbys stream again: before that the order is refused. */
+  /**
+ * Returns whether the original primary has caught up, which the switchover requires.
+ */
   private boolean isWell(Home home) {
     return watches
         .cluster(home.cluster())
@@ -285,11 +285,13 @@ public final class MoveSchedule {
         .isPresent();
   }
 
-  /** Whether it has its turn: one that somebody else works on leaves it to the next. */
+  /**
+ * Submits the switchover. Returns false if the cluster is busy.
+ */
   private boolean order(Stored move, Row row) throws SQLException {
     boolean back = move.move().kind() == Kind.RETURN;
     String reason =
-        (back ? "bringing home " : "emptying ") + move.move().place() + ": " + move.move().reason();
+        (back ? "failing back " : "evacuating ") + move.move().place() + ": " + move.move().reason();
     boolean practises =
         inventory
             .cluster(row.home().cluster())
@@ -306,7 +308,7 @@ public final class MoveSchedule {
       orderService.place(order, move.move().orderedBy(), move.responsible(), move.key(row));
       return true;
     } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
-      // Another order of the cluster runs, or its inventory has just changed.
+      // Another operation is running, or the inventory has just changed.
       LOG.log(Level.DEBUG, later.getMessage());
       return false;
     } catch (ControlDatabaseException away) {

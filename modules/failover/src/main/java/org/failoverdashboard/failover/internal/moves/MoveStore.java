@@ -32,7 +32,9 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Moves of regions in the control database. */
+/**
+ * Stores evacuations and failbacks in the control database.
+ */
 public final class MoveStore {
   static final String ALL = "order by id desc limit 100";
   static final String ONE = "where id = ?";
@@ -49,10 +51,8 @@ public final class MoveStore {
   private static final String MOVES = "select * from region_move ";
 
   /**
-   * Every cluster of a move with where it is to go, and whether it is there. At home is whoever has
-   * its primary in the region it left, on whichever node: also of a failure domain, since its
-   * clients stand in that one. Where the old primary was deleted, any region of the move counts.
-   */
+ * Joins each cluster of a move with its destination. A cluster has failed back once any node in its original region is the primary. If the original node was deleted, any region of the move counts.
+ */
   private static final String PLACES =
       """
       region_move_cluster member
@@ -69,10 +69,8 @@ public final class MoveStore {
       """;
 
   /**
-   * The failovers, none of which was a switchover, that replaced a primary before its cluster was
-   * where the move takes it: whatever becomes of it there, or after it came home, is no part of the
-   * move.
-   */
+ * Finds unplanned failovers that happened before the cluster reached its destination.
+ */
   private static final String LOST =
       """
       from failover lost
@@ -90,10 +88,8 @@ public final class MoveStore {
       """;
 
   /**
-   * Each cluster with its latest order, with the failover that replaced a primary which was lost
-   * since, and with the incidents of every try. Where Patroni carries the order out, there is no
-   * failover. Servers that stumble for a moment are waited for.
-   */
+ * Reads each cluster with its latest operation, any unplanned failover, and all incidents. An operation that Patroni executes has no failover row.
+ */
   private static final String MEMBERS =
       """
       select move.id as move, cluster.id, cluster.name, member.home, member.attempt, member.arrived,
@@ -107,20 +103,20 @@ public final class MoveStore {
                   when move.kind = 'RETURN' and (other.id is not null or exists ({busy}))
                     then 'WAITING'
                   when move.kind = 'RETURN' and home.id is null then 'HOMELESS' end as state,
-             case when loss.id is not null then 'its primary was lost, and replaced: ' || loss.reason
+             case when loss.id is not null then 'its primary failed and was replaced: ' || loss.reason
                   when failover.state = 'ABANDONED' then failover.reason
                   when operation.id is not null
                     then coalesce(operation.outcome, failover.reason,
                                   case when {until} <= clock_timestamp()
-                                       then 'no observer that leads has begun it in time' end)
+                                       then 'no leader instance started it in time' end)
                   when move.kind = 'RETURN' and home.id is null and not place.there
-                    then 'the server that was its primary is not in the inventory any more'
+                    then 'its original primary is no longer in the inventory'
                   when not member.arrived and move.ended_at is null
-                    then 'its region was emptied again before its turn'
+                    then 'its region was evacuated again before its turn'
                   when not member.arrived then 'the move was ended before its turn'
                   when cluster.paused and member.arrived is null and not place.there
                     then 'the cluster is paused: resume it'
-                  when exists ({busy}) then 'another order of it waits or runs'
+                  when exists ({busy}) then 'another operation is pending or running'
                   when other.id is not null then 'its primary is being replaced' end as said,
              loss.id is not null as replaced,
              coalesce(loss.incident_id, failover.incident_id, operation.incident_id)
@@ -163,9 +159,8 @@ public final class MoveStore {
                   "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
 
   /**
-   * No region is told to be empty while a primary may still arrive there: a failover whose new
-   * primary is not chosen yet may take any standby of a region that was open when it began.
-   */
+ * An evacuation does not end while a running failover may still promote a node in its regions.
+ */
   private static final String END =
       """
       update region_move move set ended_at = clock_timestamp()
@@ -186,9 +181,8 @@ public final class MoveStore {
       """;
 
   /**
-   * A primary may arrive in a region that is being emptied: by a switchover that had begun before,
-   * or by a failover to a standby that somebody named.
-   */
+ * Adds primaries that arrived during the evacuation, by an earlier switchover or a manual failover.
+ */
   private static final String NEWCOMERS =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
@@ -207,7 +201,9 @@ public final class MoveStore {
         set arrived = null, attempt = region_move_cluster.attempt + 1
       """;
 
-  /** Nobody comes home to a region that is closed. */
+  /**
+ * Never retries a failback into a closed region.
+ */
   private static final String AGAIN =
       """
       update region_move_cluster member set attempt = attempt + 1, arrived = null
@@ -242,9 +238,8 @@ public final class MoveStore {
       """;
 
   /**
-   * What became of each cluster stays on record when the opposite move takes over: of a return that
-   * is whoever has its home there.
-   */
+ * Preserves each cluster's result when the opposite move takes over.
+ */
   private static final String KEEP =
       """
       update region_move_cluster kept set arrived = place.there
@@ -264,7 +259,9 @@ public final class MoveStore {
       where kind = 'EVACUATE' and opened_at is null and regions && ?
       """;
 
-  /** Those that have nobody left to bring home, since all of their regions are emptied again. */
+  /**
+ * Ends failbacks whose regions are all being evacuated again.
+ */
   private static final String END_RETURNS =
       """
       update region_move move set ended_at = clock_timestamp()
@@ -272,7 +269,9 @@ public final class MoveStore {
         select from region_move_cluster where move_id = move.id and arrived is null)
       """;
 
-  /** Whoever was not home yet when its region is emptied again, comes home with the next return. */
+  /**
+ * Carries clusters that have not failed back yet into the new evacuation.
+ */
   private static final String STILL_AWAY =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
@@ -287,9 +286,8 @@ public final class MoveStore {
       """;
 
   /**
-   * Where several returns would move a cluster, the last one does: it would wait in an older one
-   * until a server came back there, and be taken from its home.
-   */
+ * Assigns a cluster to its latest failback only, so that an older one cannot move it again.
+ */
   private static final String TAKE_OVER =
       """
       delete from region_move_cluster older using {places}
@@ -329,13 +327,12 @@ public final class MoveStore {
       List<Home> homes) {}
 
   /**
-   * A cluster with what is needed to go on with it.
-   *
-   * @param atHome whether its primary stands in the region that it left, or is to leave
-   * @param lately whether its order ended a moment ago
-   * @param hangs whether its switchover began long ago, here or at Patroni, and has not ended
-   * @param busy whether a failover of it runs that this move did not order
-   */
+ * The execution state of one cluster.
+ * @param atHome whether its primary is in the original region
+ * @param lately whether its operation has just ended
+ * @param hangs whether its switchover is overdue
+ * @param busy whether an unrelated failover is running
+ */
   record Row(
       Home home,
       int attempt,
@@ -356,17 +353,17 @@ public final class MoveStore {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
 
-    /** Under which key the order is placed that moves this cluster. */
+    /**
+ * Returns the idempotency key of the cluster's switchover.
+ */
     String key(Row row) {
       return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();
     }
   }
 
   /**
-   * Returns its id, or that of the same request under the same key.
-   *
-   * @param told what is told of it; recorded together with it, or neither is
-   */
+ * Stores a move and its event atomically. Returns the existing id for a repeated request.
+ */
   UUID record(Entry entry, DomainEvent told) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -451,17 +448,14 @@ public final class MoveStore {
             row -> row.getString(1),
             connection.createArrayOf("text", regions.toArray()));
     if (closed != null) {
-      throw new InventoryConflictException("", closed + ": try that one again, or bring it home.");
+      throw new InventoryConflictException("", closed + ". Retry that move, or fail the region back.");
     }
   }
 
   /**
-   * Nothing of it waits or moves any more: what has become of each cluster stays on record.
-   *
-   * @param told what is told of it; recorded together with it, or neither is
-   * @return false when it goes on, since a primary is on its way into a region that is emptied, or
-   *     had ended before
-   */
+ * Ends a move, and stores its results and events atomically.
+ * @return false if it had already ended, or a primary may still arrive in an evacuated region
+ */
   boolean end(Stored move, List<DomainEvent> told) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -481,12 +475,16 @@ public final class MoveStore {
         });
   }
 
-  /** Has every evacuation that goes on move whoever stands in its regions by now. */
+  /**
+ * Adds newly arrived primaries to the running evacuations.
+ */
   void listNewcomers() throws SQLException {
     Sql.update(database, NEWCOMERS);
   }
 
-  /** Of a return: where a primary goes once it came home is not for this move to say. */
+  /**
+ * Marks clusters as failed back, so that this move ignores their later changes.
+ */
   void keepArrived(Stored move) throws SQLException {
     Object[] home =
         move.rows().stream()
@@ -499,17 +497,18 @@ public final class MoveStore {
   }
 
   /**
-   * Has a cluster that was left behind ordered anew; once, whoever asks for it how often.
-   *
-   * @return false when another try was begun before, or its home stands in a closed region
-   */
+ * Starts another attempt for a cluster, idempotently.
+ * @return false if one has already started, or the destination is closed
+ */
   boolean again(Stored move, Row row) throws SQLException {
     return Sql.update(
             database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
         > 0;
   }
 
-  /** Whether there was such a move to change; if so, that is told too, or nothing is changed. */
+  /**
+ * Updates a move and stores the event atomically. Returns whether a row changed.
+ */
   boolean change(DomainEvent told, String sql, Object... parameters) throws SQLException {
     return ControlSql.transaction(
         database,

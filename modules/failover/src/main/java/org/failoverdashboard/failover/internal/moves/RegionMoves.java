@@ -54,11 +54,12 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the orders that empty regions and bring them home: says beforehand what each would come to,
- * records it with its clusters, and holds or ends it. {@link MoveSchedule} carries them out.
+ * Previews, stores, pauses and ends evacuations and failbacks. {@link MoveSchedule} executes them.
  */
 public final class RegionMoves implements MoveService {
-  /** Patroni is asked over the network, and takes seconds where it is silent. */
+  /**
+ * Previews run concurrently, because an unresponsive Patroni takes seconds.
+ */
   private static final int MOST_FORESEEN_AT_ONCE = 64;
 
   private final Inventory inventory;
@@ -89,13 +90,12 @@ public final class RegionMoves implements MoveService {
     this.ids = ids;
   }
 
-  // ---- ordering
+  // ---- requests
 
   /**
-   * A request with what it means in this inventory.
-   *
-   * @param together whether it is about a failure domain
-   */
+ * The regions that a request covers.
+ * @param together whether it covers a failure domain
+ */
   record Meant(String place, List<String> regions, boolean together) {}
 
   private Meant meant(Request request) {
@@ -120,9 +120,8 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
-   * Codes never change, so people delete a region to give it another one. What had left it comes
-   * home all the same: to its server, wherever that stands now.
-   */
+ * Resolves a deleted region, whose clusters can still fail back to their original nodes.
+ */
   private Meant deleted(Request request) {
     String code = request.region();
     RegionMove emptied =
@@ -206,7 +205,9 @@ public final class RegionMoves implements MoveService {
     return situation.snapshot(seen).ifLeading().closing(closed);
   }
 
-  /** By this program's rules: Patroni, whose own may refuse it, is not asked. */
+  /**
+ * Applies the switchover rules without contacting Patroni, which may still refuse.
+ */
   Decision switchOver(
       Kind kind, boolean drill, Home home, ClusterObserved seen, Set<String> closed) {
     Snapshot supposed = supposed(seen, closed);
@@ -221,9 +222,8 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
-   * Whether it is moved by a drill. Whoever was away before the region was emptied to practise, or
-   * was failed over meanwhile, comes home with it, though it may take part in none.
-   */
+ * Returns whether to use a drill operation. A cluster that forbids drills fails back by a plain switchover.
+ */
   boolean practises(Kind kind, boolean drill, Cluster cluster) {
     return drill
         && (kind == Kind.EVACUATE
@@ -242,11 +242,13 @@ public final class RegionMoves implements MoveService {
     return switch (kind) {
       case EVACUATE -> inside(meant);
       case RETURN -> away(meant);
-      case LOSS -> throw new IllegalArgumentException("Nobody orders a loss");
+      case LOSS -> throw new IllegalArgumentException("A region failure cannot be requested.");
     };
   }
 
-  /** One that is on its way here would arrive behind the back of whoever empties the region. */
+  /**
+ * Lists the primaries in the regions. Refuses during a failback, whose clusters would be missed.
+ */
   private List<Home> inside(Meant meant) {
     boolean coming =
         asking(() -> store.read(MoveStore.OPEN)).stream()
@@ -260,7 +262,7 @@ public final class RegionMoves implements MoveService {
     if (coming) {
       throw new InventoryConflictException(
           "",
-          "Clusters are coming home to %s now: hold that move, and wait a moment."
+          "Clusters are failing back to %s. Pause that move and wait for its running switchovers."
               .formatted(meant.place()));
     }
     return inventory.clusters().stream()
@@ -283,11 +285,10 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
-   * A guest that was moved out of here, and was brought to its own home since, stays there.
-   *
-   * @param closing what closed these regions, the oldest first
-   * @param all the newest moves, of which these are some
-   */
+ * Lists the clusters to fail back, except those that have since returned to their own region.
+ * @param closing the evacuations of these regions, oldest first
+ * @param all the recent moves
+ */
   static List<Home> away(Meant meant, List<Stored> closing, List<Stored> all) {
     if (closing.isEmpty()) {
       throw new InventoryConflictException("", meant.place() + whyOpen(meant, all));
@@ -301,15 +302,14 @@ public final class RegionMoves implements MoveService {
     if (!meant.together() && !others.isEmpty()) {
       throw new InventoryConflictException(
           "",
-          "%s was emptied together with %s: bring the whole failure domain home, by failure_domain."
+          "%s was evacuated together with %s. Set failure_domain to fail back the whole failure domain."
               .formatted(meant.place(), others));
     }
     if (closing.stream().flatMap(it -> it.rows().stream()).anyMatch(Row::moves)) {
       throw new InventoryConflictException(
-          "", "Clusters are leaving " + meant.place() + " now: hold that move, and wait a moment.");
+          "", "Clusters are leaving " + meant.place() + ". Pause that move and wait for its running switchovers.");
     }
-    // Regions that were emptied one after the other may have moved a cluster on: the first knows
-    // its home.
+    // After consecutive evacuations, the first one has the cluster's original region.
     Set<ClusterId> known = new HashSet<>();
     return closing.stream()
         .flatMap(emptied ->
@@ -335,13 +335,15 @@ public final class RegionMoves implements MoveService {
         .map(Stored::move)
         .map(last ->
             last.endedAt() == null
-                ? " is being brought home, by move %s: wait for its end.".formatted(last.id())
-                : " was brought home by move %s, and clusters were left behind: try that one again."
+                ? " is being failed back by move %s. Wait for it to finish.".formatted(last.id())
+                : " was failed back by move %s, but some clusters did not move. Retry that move."
                     .formatted(last.id()))
-        .orElse(" was not emptied, or was brought home: there is nothing to return.");
+        .orElse(" is not evacuated, so there is nothing to fail back.");
   }
 
-  /** Whether a return undoes, since this was emptied, what had moved the cluster here before. */
+  /**
+ * Returns whether a failback has since undone the move that brought the cluster here.
+ */
   private static boolean tookHome(Stored back, Stored emptied, Home home, List<Stored> all) {
     return back.move().kind() == Kind.RETURN
         && back.rows().stream()
@@ -358,7 +360,9 @@ public final class RegionMoves implements MoveService {
             .isPresent();
   }
 
-  /** A return may be older than the evacuation: its clusters arrive once their homes are well. */
+  /**
+ * A failback may predate the evacuation, because it waits for its targets to recover.
+ */
   private static boolean takesHome(RegionMove back, Member member, Instant since) {
     return switch (member.state()) {
       case WAITING, MOVING -> true;
@@ -368,8 +372,8 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
-   * @param end null while a move goes on, and where another order took the cluster home
-   */
+ * @param end null if the move is running, or another operation moved the cluster
+ */
   private static boolean isAfter(@Nullable Instant end, Instant since) {
     return end == null || end.isAfter(since);
   }
@@ -429,7 +433,7 @@ public final class RegionMoves implements MoveService {
     return recorded;
   }
 
-  // ---- telling and holding
+  // ---- reading and pausing
 
   @Override
   public Optional<RegionMove> move(UUID id) {
@@ -452,7 +456,7 @@ public final class RegionMoves implements MoveService {
         change(
             id,
             by,
-            held ? "held: nothing more of it is begun" : "goes on",
+            held ? "paused: no further switchovers will start" : "resumed",
             "update region_move set held = ? where id = ? and ended_at is null",
             held,
             id);
@@ -468,12 +472,12 @@ public final class RegionMoves implements MoveService {
       throw hasEnded(id);
     }
     if (!move.move().held()) {
-      throw new InventoryConflictException("", "Move " + id + " goes on: hold it first.");
+      throw new InventoryConflictException("", "Move " + id + " is running. Pause it first.");
     }
-    DomainEvent told = changed(id, by, "ended: what still waited stays where it is");
+    DomainEvent told = changed(id, by, "ended: the remaining clusters were not moved");
     if (move.count(State.MOVING) > 0 || !asking(() -> store.end(move, List.of(told)))) {
       throw new InventoryConflictException(
-          "", "A cluster of move " + id + " is on its way now: wait a moment, and end it then.");
+          "", "A cluster of move " + id + " is switching over. End the move when that has finished.");
     }
     emitter.tell(told);
   }
@@ -483,7 +487,7 @@ public final class RegionMoves implements MoveService {
     Stored move = stored(id);
     if (move.move().kind() == Kind.EVACUATE && !move.move().closed()) {
       throw new InventoryConflictException(
-          "", move.move().place() + " is open again: empty it by another order.");
+          "", move.move().place() + " is open again. Start a new evacuation.");
     }
     boolean tried = false;
     for (Row row : move.rows()) {
@@ -495,7 +499,7 @@ public final class RegionMoves implements MoveService {
     change(
         id,
         by,
-        "what was left behind or has come back is moved again",
+        "retrying the clusters that did not move or have returned",
         "update region_move set ended_at = null, held = false where id = ?",
         id);
   }

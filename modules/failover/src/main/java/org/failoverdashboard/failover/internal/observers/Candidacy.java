@@ -10,10 +10,7 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the lease, but for an observer that can sign in to no server: with another secret key
- * than the others, say, or without the files that hold the passwords. It sees no primary die and
- * can promote nobody, and would keep those from leading who can. Whoever lost them while it runs
- * goes on over the connections that it has; and where nobody else is, somebody has to tell of it.
+ * Competes for the leader lease, unless this instance has no usable database password, for example because its secret key is wrong. Such an instance could not fail over and would block those that can. It still competes if it has open connections or is the only instance.
  */
 public final class Candidacy {
   private static final Logger LOG = System.getLogger(Candidacy.class.getName());
@@ -24,15 +21,17 @@ public final class Candidacy {
   private boolean blind;
 
   /**
-   * @param needed whether a server answers this observer all the same, or no other one runs
-   */
+ * @param needed whether a server still responds to this instance, or no other instance runs
+ */
   public Candidacy(Lease lease, Inventory inventory, BooleanSupplier needed) {
     this.lease = lease;
     this.inventory = inventory;
     this.needed = needed;
   }
 
-  /** Either way something is written: the control database took it. */
+  /**
+ * Renews or releases the lease. Either is a write, which proves the control database writable.
+ */
   public void renew() throws SQLException {
     String why = whyBlind();
     if (why == null) {
@@ -43,13 +42,16 @@ public final class Candidacy {
     if (why != null && !blind) {
       LOG.log(
           Level.ERROR,
-          "This observer can sign in to no server, and leaves it to others to lead: {0}",
+          "This instance will not become the leader, because it has no usable database"
++ " password: {0}",
           why);
     }
     blind = why != null;
   }
 
-  /** Null as soon as one password is to be had, and where no node is declared. */
+  /**
+ * Returns why no password is usable; null if this instance may lead.
+ */
   private @Nullable String whyBlind() {
     String why = null;
     for (Node node : inventory.clusters().stream().flatMap(it -> it.nodes().stream()).toList()) {

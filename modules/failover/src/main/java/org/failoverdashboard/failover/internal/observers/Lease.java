@@ -9,11 +9,8 @@ import org.failoverdashboard.core.supervise.fleet.LeaseBelief;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Leadership among observers: a row of the control database that its holder renews.
- *
- * <p>Invariants: the database's clock alone says whether it has run out; one that would last longer
- * than any was ever given for is from before that clock was set back. The token grows with every
- * change of holder, and every record of a failover checks it in the same statement.
+ * The leader lease: a row in the control database that the leader instance renews.
+ * <p>Invariants: only the database's clock decides on expiry, and an impossibly long lease predates a clock correction. The token increases with each new holder, and every failover write checks it in the same statement.
  */
 public final class Lease extends LeaseBelief {
   public static final String NAME = "leader";
@@ -38,8 +35,8 @@ public final class Lease extends LeaseBelief {
   private final Time time;
 
   /**
-   * @param holder names this run of this observer, and no other
-   */
+ * @param holder unique to this run of this instance
+ */
   public Lease(DataSource database, String holder, Time time) {
     super(time);
     this.database = database;
@@ -66,7 +63,9 @@ public final class Lease extends LeaseBelief {
     }
   }
 
-  /** Lets another observer lead at once. */
+  /**
+ * Releases the lease, so that another instance can take it at once.
+ */
   public void release() throws SQLException {
     renewed(time.nanoTime(), 0);
     try (Connection connection = database.getConnection();

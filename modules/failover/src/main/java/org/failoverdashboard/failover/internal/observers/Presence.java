@@ -14,20 +14,23 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in the control database that this observer runs, and knows from there who else does: nobody
- * has to be told who the others are.
- *
- * <p>Invariant: ages are measured by one clock at a time, the database's up to the reading and this
- * observer's monotonic one after it.
+ * Writes this instance's heartbeat to the control database and discovers the other instances there.
+ * <p>Invariant: ages use the database's clock up to the read, and the local monotonic clock after it.
  */
 public final class Presence implements Observers {
-  /** So long an observer that ended without a word is shown. */
+  /**
+ * How long an instance without a heartbeat stays listed.
+ */
   private static final Duration SHOWN = Duration.ofMinutes(10);
 
-  /** So long it is excused from voting where its region is lost, which may outlast a night. */
+  /**
+ * How long an instance in a failed region is excluded from voting.
+ */
   private static final Duration REMEMBERED = Duration.ofDays(3);
 
-  /** So long the silent run of an observer that was started again. */
+  /**
+ * How long the previous run of a restarted instance is kept.
+ */
   private static final Duration REPLACED = Duration.ofSeconds(10);
 
   private static final String SAY =
@@ -40,7 +43,9 @@ public final class Presence implements Observers {
       on conflict (run) do update set seen_at = clock_timestamp()
       """;
 
-  /** The holder of a lease is the observer's name, a slash, and what names the run. */
+  /**
+ * A lease holder has the form instance/run.
+ */
   private static final String READ =
       """
       select observer.run, observer.name, observer.started_at,
@@ -63,8 +68,8 @@ public final class Presence implements Observers {
   private volatile Reading last;
 
   /**
-   * @param region the code of the region it runs in; null when nobody said
-   */
+ * @param region this instance's region code; null if not configured
+ */
   public Presence(DataSource database, UUID run, String name, @Nullable String region, Time time) {
     this.database = database;
     this.run = run;
@@ -93,7 +98,9 @@ public final class Presence implements Observers {
         .toList();
   }
 
-  /** Says that this observer runs, and reads who does. */
+  /**
+ * Writes the heartbeat and reads all instances.
+ */
   void renew() throws SQLException {
     try (Connection connection = database.getConnection()) {
       Sql.update(
@@ -112,7 +119,9 @@ public final class Presence implements Observers {
     }
   }
 
-  /** Nobody has to wait for this observer to be missed. */
+  /**
+ * Deregisters this instance at shutdown.
+ */
   void leave() throws SQLException {
     Sql.update(database, "delete from observer where run = ?", run);
   }

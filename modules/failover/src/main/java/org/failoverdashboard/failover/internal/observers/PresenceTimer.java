@@ -18,7 +18,9 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import org.failoverdashboard.regions.api.ControlDatabase;
 
-/** Says every second that this observer runs. */
+/**
+ * Writes this instance's heartbeat every second.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)
@@ -44,7 +46,7 @@ public class PresenceTimer {
     try {
       presence.renew();
     } catch (SQLException failure) {
-      database.silent("The control database does not answer: " + failure.getMessage());
+      database.silent("The control database is unavailable: " + failure.getMessage());
     }
   }
 
@@ -56,7 +58,7 @@ public class PresenceTimer {
     try {
       presence.leave();
     } catch (SQLException gone) {
-      LOG.log(Level.DEBUG, "the control database was not told that this observer ends", gone);
+      LOG.log(Level.DEBUG, "Could not deregister this instance from the control database.", gone);
     }
   }
 }

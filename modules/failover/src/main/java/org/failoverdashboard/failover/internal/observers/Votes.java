@@ -21,7 +21,9 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** What the observers make of a cluster, exchanged over the control database. */
+/**
+ * Stores the instances' votes on a primary's health in the control database.
+ */
 public final class Votes implements Electors {
   /** A vote older than this, by the database's clock, no longer counts. */
   private static final Duration FRESH = Duration.ofSeconds(2);
@@ -52,7 +54,9 @@ public final class Votes implements Electors {
                   .map(kind -> "'" + kind + "'")
                   .collect(Collectors.joining(", ")));
 
-  /** They say every second that they run. */
+  /**
+ * Instances write a heartbeat every second.
+ */
   private static final String OBSERVERS =
       """
       select name, region, seen_at < clock_timestamp() - interval '3 s' from observer
@@ -110,7 +114,9 @@ public final class Votes implements Electors {
     }
   }
 
-  /** Every observer that said lately that it runs, silent ones too. */
+  /**
+ * Returns all registered instances, including unresponsive ones.
+ */
   public List<Situation.KnownObserver> observers() throws SQLException {
     List<Situation.KnownObserver> observers = new ArrayList<>();
     try (Connection connection = database.getConnection();

@@ -25,12 +25,16 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Switchovers at a set time in the control database, whose clock says when it has come. */
+/**
+ * Stores scheduled switchovers in the control database, whose clock decides when they are due.
+ */
 public final class AppointmentStore {
   static final String ONE = "where appointment.id = ?";
   static final String OPEN = "where appointment.ended_at is null order by begins_at";
 
-  /** However many are to come, those are among them that ended last. */
+  /**
+ * Limits pending and ended rows separately, so that both are listed.
+ */
   static final String ALL =
       """
       where appointment.id in (
@@ -41,7 +45,9 @@ public final class AppointmentStore {
         case when appointment.ended_at is null then begins_at end, appointment.id desc
       """;
 
-  /** Kept, and the switchover was begun and given up lately; of a year's few are looked at. */
+  /**
+ * Finds recently submitted switchovers that were abandoned.
+ */
   static final String UNDONE =
       """
         left join failover on failover.id = operation.id
@@ -54,7 +60,9 @@ public final class AppointmentStore {
 
   private static final String TABLE = "appointment";
 
-  /** An order that nobody has begun a minute later is begun no more. */
+  /**
+ * The latest submission that still expires within the window.
+ */
   private static final String LAST =
       "ends_at - interval '" + OperationStore.EXPIRY.toSeconds() + " s'";
 
@@ -79,7 +87,9 @@ public final class AppointmentStore {
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
-  /** Only while nobody has called it off, and in time. */
+  /**
+ * Applies only to a switchover that has not been canceled.
+ */
   private static final String KEEP_AGAIN =
       """
       update appointment set ended_at = clock_timestamp(), ended_as = 'KEPT'
@@ -96,11 +106,8 @@ public final class AppointmentStore {
           + LAST;
 
   /**
-   * Its order was refused before anything was touched, or nobody began it in time: it is to come
-   * again, for as long as its window lasts, and is called off afterwards; unless there is a later
-   * one of its cluster. The key of the order is free for the next one. What expired a moment ago
-   * may have been claimed just before.
-   */
+ * Reopens a switchover whose operation was refused or expired, unless the cluster has a later one, and frees its idempotency key. An operation that has just expired may still have been claimed.
+ */
   private static final String REOPEN =
       """
       with refused as (
@@ -118,7 +125,7 @@ public final class AppointmentStore {
           and not exists (select from appointment other
                           where other.cluster_id = appointment.cluster_id
                             and (other.ended_at is null or other.id > appointment.id))
-        returning appointment.id, coalesce(operation.outcome, 'nobody could begin it') as why)
+        returning appointment.id, coalesce(operation.outcome, 'no leader instance started it') as why)
       update appointment set ended_at = null, ended_as = null
       from refused where appointment.id = refused.id
       returning appointment.id, refused.why
@@ -163,7 +170,9 @@ public final class AppointmentStore {
       @Nullable NodeId target,
       Set<String> responsible,
       Window window) {
-    /** Under which key it is ordered. */
+    /**
+ * Returns the operation's idempotency key.
+ */
     String key() {
       return "appointment " + appointment.id();
     }
@@ -212,7 +221,7 @@ public final class AppointmentStore {
             cluster.id().value());
     if (there != null) {
       throw new InventoryConflictException(
-          "", "A switchover of " + cluster.name() + " is set already; call that one off first.");
+          "", "A switchover of " + cluster.name() + " is already scheduled. Cancel it first.");
     }
   }
 
@@ -234,34 +243,41 @@ public final class AppointmentStore {
   }
 
   /**
-   * Ends it in the transaction that records its order: both are done, or none.
-   *
-   * @throws InventoryConflictException when it was called off, or its window is over
-   */
+ * Marks the switchover as submitted, in the transaction that stores its operation.
+ * @throws InventoryConflictException if it was canceled or its window has ended
+ */
   static void keep(Connection connection, UUID id) throws SQLException {
     if (Sql.update(connection, KEEP, id) == 0) {
-      throw new InventoryConflictException("", "It was called off, or its window is over.");
+      throw new InventoryConflictException("", "The switchover was canceled, or its window has ended.");
     }
   }
 
-  /** Ends one that was kept before the control database forgot it. */
+  /**
+ * Marks it as submitted again after the control database lost that change.
+ */
   void keepAgain(UUID id) throws SQLException {
     Sql.update(database, KEEP_AGAIN, id);
   }
 
-  /** Those whose orders touched nothing, each once, and why. */
+  /**
+ * Reopens switchovers whose operation changed nothing, and returns the reasons.
+ */
   Map<UUID, String> reopen() throws SQLException {
     Map<UUID, String> reopened = new HashMap<>();
     Sql.each(database, REOPEN, row -> reopened.put(row.getObject(1, UUID.class), row.getString(2)));
     return reopened;
   }
 
-  /** Whether it was still to come. */
+  /**
+ * Cancels a pending switchover, and returns whether it was pending.
+ */
   boolean callOff(UUID id, String why, DomainEvent told) throws SQLException {
     return callOff(id, null, why, told);
   }
 
-  /** Whether it was kept until now: see {@link #UNDONE}. */
+  /**
+ * Cancels a submitted switchover that was abandoned; see {@link #UNDONE}.
+ */
   boolean undone(UUID id, String why, DomainEvent told) throws SQLException {
     return callOff(id, State.KEPT, why, told);
   }

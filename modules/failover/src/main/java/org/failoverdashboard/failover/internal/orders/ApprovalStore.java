@@ -16,7 +16,9 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Records in the control database what second persons answered. */
+/**
+ * Stores approvals and denials of operations in the control database.
+ */
 public final class ApprovalStore {
   static final String UNANSWERED =
       """
@@ -27,7 +29,9 @@ public final class ApprovalStore {
   private static final String RESPONSIBLE =
       "select cluster_id, responsible from operation where id = ? and approval_until is not null";
 
-  /** Once, however many answer, and only in time. */
+  /**
+ * Succeeds once, and only before the request expires.
+ */
   private static final String APPROVE =
       """
       update operation
@@ -46,11 +50,13 @@ public final class ApprovalStore {
       """
           + UNANSWERED;
 
-  /** Whoever looks first says so. */
+  /**
+ * Returns each expired request to one caller only.
+ */
   private static final String EXPIRE =
       """
       update operation
-      set ended_at = clock_timestamp(), ended_as = 'EXPIRED', outcome = 'nobody approved it in time'
+      set ended_at = clock_timestamp(), ended_as = 'EXPIRED', outcome = 'the request was not approved in time'
       from cluster
       where cluster.id = operation.cluster_id and approval_until <= clock_timestamp()
         and answer is null and ended_at is null
@@ -60,19 +66,27 @@ public final class ApprovalStore {
   private final DataSource database;
   private final EventStore events;
 
-  /** Whatever it records is recorded together with what is told of it, or neither is. */
+  /**
+ * Every change is stored atomically with its event.
+ */
   public ApprovalStore(DataSource database, EventStore events) {
     this.database = database;
     this.events = events;
   }
 
-  /** Whose order that is. */
+  /**
+ * The cluster and the accountable users of a request.
+ */
   record Asked(ClusterId cluster, Set<String> responsible) {}
 
-  /** An order that nobody answered in time. */
+  /**
+ * A request that expired without a decision.
+ */
   record Expired(UUID id, String cluster) {}
 
-  /** Empty when there is no such order, or it needs no approval. */
+  /**
+ * Empty if the operation is unknown or needs no approval.
+ */
   Optional<Asked> asked(UUID id) throws SQLException {
     try (Connection connection = database.getConnection()) {
       return Optional.ofNullable(
@@ -88,8 +102,8 @@ public final class ApprovalStore {
   }
 
   /**
-   * @throws InventoryConflictException when it waits no more, or another order is carried out
-   */
+ * @throws InventoryConflictException if it is no longer pending, or another operation is running
+ */
   void approve(UUID id, ClusterId cluster, String by, String reason, Risk risk, DomainEvent told)
       throws SQLException {
     ControlSql.transaction(
@@ -112,13 +126,13 @@ public final class ApprovalStore {
             connection, OperationStore.BUSY, row -> row.getObject(1, UUID.class), cluster.value());
     if (busy != null) {
       throw new InventoryConflictException(
-          "", "Operation " + busy + " waits or runs; wait for its end.");
+          "", "Operation " + busy + " is pending or running. Wait for it to finish.");
     }
   }
 
   /**
-   * @throws InventoryConflictException when it waits no more
-   */
+ * @throws InventoryConflictException if it is no longer pending
+ */
   void deny(UUID id, String by, String reason, DomainEvent told) throws SQLException {
     ControlSql.transaction(
         database,
@@ -131,10 +145,8 @@ public final class ApprovalStore {
   }
 
   /**
-   * Ends those whose time is over; each is told to one caller only.
-   *
-   * @param telling what is told of one
-   */
+ * Expires overdue requests, and returns each event to one caller only.
+ */
   List<DomainEvent> expire(Function<Expired, DomainEvent> telling) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -155,7 +167,7 @@ public final class ApprovalStore {
   private static void requireOne(int rows) {
     if (rows != 1) {
       throw new InventoryConflictException(
-          "", "It waits no more: somebody answered it, or its time is over.");
+          "", "The operation no longer awaits approval: it was approved, denied or has expired.");
     }
   }
 }

@@ -7,15 +7,13 @@ import org.failoverdashboard.failover.internal.ledger.LeasedStatements;
 import org.failoverdashboard.regions.api.time.Ids;
 
 /**
- * The second half of every drill: once the old primary streams again, it is ordered to be the
- * primary again, in the name of whoever ordered the drill.
- *
- * <p>Invariants: a drill is sent back once, and only shortly after it ended, so that nobody is
- * surprised by it; not when somebody ordered something else of the cluster since, nor where the
- * drill is a whole region's, which comes home by one order.
+ * Requests the switchover back after a drill, once the former primary streams again.
+ * <p>Invariants: this happens once, and only shortly after the drill. It is skipped if another operation was requested since, and for region drills, which fail back as a whole.
  */
 public final class Drills {
-  /** What the way back has in place of a request's digest, before the id of the way there. */
+  /**
+ * The reverse operation's digest is "back-of-" plus the drill's id.
+ */
   private static final String SEND_BACK =
       LeasedStatements.HELD
           + """
@@ -52,7 +50,9 @@ public final class Drills {
     this.ids = ids;
   }
 
-  /** Done every second or so: an order more, where a drill has come as far. */
+  /**
+ * Submits at most one switchover back. Called every second.
+ */
   public void sendBack() throws LedgerException {
     if (leadership.leading()) {
       UUID back = ids.next();

@@ -15,7 +15,9 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Reads orders with what came of them: an order that was begun is the failover of its id. */
+/**
+ * Reads operations with their results. A started operation shares its id with its failover.
+ */
 public final class OperationReader {
   private static final String SELECT =
       """
@@ -26,8 +28,8 @@ public final class OperationReader {
                       case when lost then %1$s end) as ended_at,
              coalesce(failover.rule, operation.rule) as rule,
              case when failover.state = 'ABANDONED' then failover.reason
-                  when lost then 'it was handed to Patroni, and the observer that waited for the'
-                    || ' answer is gone: see who leads'
+                  when lost then 'it was handed to Patroni, and the instance that waited for the'
+                    || ' response has stopped; check which node is the primary'
                   else coalesce(operation.outcome, failover.reason) end as outcome,
              coalesce(failover.incident_id, operation.incident_id) as incident_id, failover.term,
              case when failover.id is not null then failover.state

@@ -25,19 +25,20 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Records orders in the control database. */
+/**
+ * Stores requested operations in the control database.
+ */
 public final class OperationStore {
-  /** After this nobody begins with it: whoever ordered it no longer waits for it. */
+  /**
+ * An operation that has not started by then is never started.
+ */
   static final Duration EXPIRY = Duration.ofSeconds(60);
 
   private static final String TABLE = "operation";
 
   /**
-   * Orders of one cluster come one after the other. Whoever holds this may wait for the event store
-   * afterwards, so that it must not hold up who claims a term: an update that leaves keys alone
-   * goes beside {@code for key share}, and only {@code for update}, by which an observer of the
-   * release before takes orders, waits for it (PostgreSQL manual, 13.3.2).
-   */
+ * Serializes the requests of one cluster. The holder may wait for the event store, so the lock must not block a claim: {@code for key share} allows non-key updates. It blocks only {@code for update}, which the previous release uses for requests (PostgreSQL manual, 13.3.2).
+ */
   static final String LOCK =
       """
       select pg_advisory_xact_lock(hashtextextended('orders of ' || id, 0))
@@ -54,7 +55,9 @@ public final class OperationStore {
       """
           .formatted(OrderRows.UNTIL);
 
-  /** A failover that runs gives way to an order that names the primary, where its own is gone. */
+  /**
+ * An adoption is accepted during a failover, whose chosen node may be down.
+ */
   private static final String BUSY_FOR_ADOPTION = BUSY + " and failover.id is null";
 
   private static final String INSERT =
@@ -69,11 +72,12 @@ public final class OperationStore {
       """;
 
   /**
-   * @param successor the cluster that is to take over; null within the cluster
-   * @param digest of the request; tells whether a key was used for another one
-   * @param responsible the names of all who stand behind it
-   * @param risk null when it needs no approval
-   */
+ * An operation to store.
+ * @param successor the target cluster; null within one cluster
+ * @param digest detects a key that is reused for another request
+ * @param responsible the accountable users
+ * @param risk null if no approval is required
+ */
   record Entry(
       UUID id,
       Cluster cluster,
@@ -101,12 +105,14 @@ public final class OperationStore {
     static Risk of(Decision decision) {
       Loss loss = decision.loss();
       return loss == null
-          ? new Risk(null, "what would be lost is unknown")
+          ? new Risk(null, "the possible data loss is unknown")
           : new Risk(loss.bytes(), loss.sentence());
     }
   }
 
-  /** What is changed together with an order that is recorded. */
+  /**
+ * Additional work in the transaction that stores an operation.
+ */
   @FunctionalInterface
   interface Beside {
     void in(Connection connection) throws SQLException;
@@ -121,12 +127,9 @@ public final class OperationStore {
   }
 
   /**
-   * Returns its id, or that of the same order under the same key.
-   *
-   * @param told what is told of it; recorded together with it, or neither is
-   * @throws InventoryConflictException when the key was used for another request, or another order
-   *     of the cluster waits or runs
-   */
+ * Stores an operation and its events atomically. Returns the existing id for a repeated request.
+ * @throws InventoryConflictException if the key was used for another request, or another operation is pending or running
+ */
   UUID record(Entry entry, List<DomainEvent> told, Beside beside) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -164,7 +167,7 @@ public final class OperationStore {
     if (busy != null) {
       throw new InventoryConflictException(
           "",
-          "Operation %s of %s waits or runs; wait for its end."
+          "Operation %s of %s is pending or running. Wait for it to finish."
               .formatted(busy, entry.cluster().name()));
     }
     if (entry.risk() != null) {
@@ -184,7 +187,7 @@ public final class OperationStore {
     if (waits != null) {
       throw new InventoryConflictException(
           "",
-          "Operation %s of %s waits for a second person; have it approved, or denied, first."
+          "Operation %s of %s awaits approval. Have it approved or denied first."
               .formatted(waits, cluster.name()));
     }
   }

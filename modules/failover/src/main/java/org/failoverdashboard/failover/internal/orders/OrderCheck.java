@@ -14,22 +14,23 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/** Finds everything that is wrong with an order before it is recorded. */
+/**
+ * Validates an operation request and reports all violations at once.
+ */
 public final class OrderCheck {
   private final Set<String> liftable;
 
   /**
-   * @param liftable what an order of a failover may lift
-   */
+ * @param liftable the guards that a failover request may override
+ */
   public OrderCheck(Set<String> liftable) {
     this.liftable = liftable;
   }
 
   /**
-   * What an order says once it is checked.
-   *
-   * @param successor the cluster that is to take over; null within the cluster
-   */
+ * A validated request.
+ * @param successor the target cluster; null within one cluster
+ */
   public record Checked(Optional<Node> target, @Nullable Cluster successor, String reason) {
     public Checked(Optional<Node> target, String reason) {
       this(target, null, reason);
@@ -51,7 +52,7 @@ public final class OrderCheck {
   private static Optional<Node> target(Request request, Cluster cluster, List<Violation> wrong) {
     if (request.target() == null) {
       if (request.kind() == Operation.Kind.ADOPT) {
-        wrong.add(new Violation("target", "is required: the node that is the primary"));
+        wrong.add(new Violation("target", "is required: name the node to adopt as the primary"));
       }
       return Optional.empty();
     }
@@ -60,7 +61,7 @@ public final class OrderCheck {
       wrong.add(OrderService.unknownTarget(cluster));
     } else if (request.kind() != Operation.Kind.ADOPT
         && named.get().id().equals(cluster.primary())) {
-      wrong.add(new Violation("target", request.target() + " is the primary already"));
+      wrong.add(new Violation("target", request.target() + " is already the primary"));
     }
     return named;
   }
@@ -77,9 +78,9 @@ public final class OrderCheck {
 
   private static String unknown(String lifted, Set<String> known) {
     return known.isEmpty()
-        ? lifted + " cannot be lifted: only a failover overrides anything"
+        ? lifted + " cannot be overridden: only a failover accepts overrides"
         : lifted
-            + " cannot be lifted; can be: "
+            + " cannot be overridden; allowed values: "
             + String.join(", ", known.stream().sorted().toList());
   }
 }

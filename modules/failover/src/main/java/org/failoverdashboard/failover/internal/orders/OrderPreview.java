@@ -28,7 +28,9 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** What an order would lead to, decided without doing it. */
+/**
+ * Computes the decision for an operation as a dry run.
+ */
 public final class OrderPreview implements RecordedOrders.Preview {
   private final ClusterWatches watches;
   private final Situation situation;
@@ -87,7 +89,7 @@ public final class OrderPreview implements RecordedOrders.Preview {
     return watches
         .cluster(cluster.id())
         .orElseThrow(() ->
-            new NotInInventoryException("Cluster " + cluster.name() + " is not watched yet."));
+            new NotInInventoryException("Cluster " + cluster.name() + " is not monitored yet."));
   }
 
   public static PatroniCluster look(Patroni patroni, Cluster cluster) {
@@ -95,7 +97,7 @@ public final class OrderPreview implements RecordedOrders.Preview {
       return patroni.look(cluster);
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return PatroniCluster.silent("this program is being stopped");
+      return PatroniCluster.silent("this instance is shutting down");
     }
   }
 

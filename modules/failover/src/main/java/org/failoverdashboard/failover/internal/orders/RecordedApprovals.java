@@ -22,10 +22,8 @@ import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks second persons, and remembers what they said.
- *
- * <p>Invariant: nobody who stands behind an order approves it, and nobody approves a loss that is
- * greater than the one that was shown to them.
+ * Validates and stores a second user's approval or denial of an operation.
+ * <p>Invariant: users cannot approve their own request, or a greater loss than they were shown.
  */
 public final class RecordedApprovals implements Approvals {
   private final OrderService orderService;
@@ -35,9 +33,8 @@ public final class RecordedApprovals implements Approvals {
   private final Runnable wake;
 
   /**
-   * @param ordering decides without doing
-   * @param wake tells, where this observer leads, that something may be carried out
-   */
+ * @param wake dispatches pending operations if this instance is the leader
+ */
   public RecordedApprovals(
       OrderService orderService,
       OperationReader reader,
@@ -71,7 +68,9 @@ public final class RecordedApprovals implements Approvals {
         operation, decision, now, isMore(now, told), asked.responsible().contains(who));
   }
 
-  /** What is unknown may be anything. */
+  /**
+ * An unknown loss counts as greater than any known loss.
+ */
   private static boolean isMore(@Nullable Long now, @Nullable Long told) {
     return told != null && (now == null || now > told);
   }
@@ -95,13 +94,13 @@ public final class RecordedApprovals implements Approvals {
     Assessment now = assess(operation, asked, person.name());
     if (now.yours()) {
       throw new InventoryConflictException(
-          "", "You stand behind this order; another person has to approve it.");
+          "", "You are responsible for this request, so another user must approve it.");
     }
     Risk risk = Risk.of(now.decision());
     if (isMore(risk.bytes(), seenBytes)) {
       throw new InventoryConflictException(
           "bytes_at_risk",
-          "What would be lost has grown since you looked: " + risk.sentence() + ". Look again.");
+          "The possible data loss has grown since you reviewed it: " + risk.sentence() + ". Review the request again.");
     }
     DomainEvent told =
         emitter.event(
@@ -140,7 +139,9 @@ public final class RecordedApprovals implements Approvals {
     emitter.tell(told);
   }
 
-  /** Ends what nobody answered in time. To be called every second. */
+  /**
+ * Expires overdue requests. Called every second.
+ */
   public void expire() throws SQLException {
     store.expire(this::expired).forEach(emitter::tell);
   }
@@ -150,7 +151,7 @@ public final class RecordedApprovals implements Approvals {
         expired.cluster(),
         "operation.expired",
         Actor.rule(SecondPerson.RULE),
-        "nobody approved it in time; nothing was done",
+        "the request was not approved in time; nothing was changed",
         Map.of("operation", expired.id().toString()));
   }
 
@@ -163,6 +164,6 @@ public final class RecordedApprovals implements Approvals {
   }
 
   private static NotInInventoryException unknown(UUID id) {
-    return new NotInInventoryException("No operation " + id + " waits for a second person.");
+    return new NotInInventoryException("No operation " + id + " awaits approval.");
   }
 }

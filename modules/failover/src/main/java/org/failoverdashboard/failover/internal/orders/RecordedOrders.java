@@ -27,7 +27,9 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 
-/** Takes orders, records them, and tells what came of them. */
+/**
+ * Validates and stores requested operations, and reads their results.
+ */
 public final class RecordedOrders implements OrderService {
   /** After every id there will ever be. */
   private static final UUID NEWEST = new UUID(-1, -1);
@@ -41,15 +43,17 @@ public final class RecordedOrders implements OrderService {
   private final Ids ids;
   private final Runnable wake;
 
-  /** Decides without doing. */
+  /**
+ * Computes a decision as a dry run.
+ */
   @FunctionalInterface
   public interface Preview {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
   /**
-   * @param wake tells, where this observer leads, that something was ordered
-   */
+ * @param wake dispatches pending operations if this instance is the leader
+ */
   public RecordedOrders(
       Inventory inventory,
       OrderCheck check,
@@ -76,7 +80,9 @@ public final class RecordedOrders implements OrderService {
     return preview.decide(cluster, request, checked, by);
   }
 
-  /** A key is looked up first: what was right when it was ordered may be wrong by now. */
+  /**
+ * Looks up the key first, because a repeated request may no longer be valid.
+ */
   @Override
   public UUID place(
       Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
@@ -84,8 +90,8 @@ public final class RecordedOrders implements OrderService {
   }
 
   /**
-   * @param beside is done in the transaction that records the order; what it throws prevents both
-   */
+ * @param beside runs in the same transaction; an exception rolls back both
+ */
   UUID place(
       Request request,
       Actor by,
@@ -144,7 +150,9 @@ public final class RecordedOrders implements OrderService {
     return new Checked(Optional.empty(), successor, check.check(within, cluster).reason());
   }
 
-  /** What somebody else has to agree to; null where nobody has to. */
+  /**
+ * Returns the risk that a second user must approve; null if no approval is required.
+ */
   private @Nullable Risk risk(Request request, Cluster cluster, Checked checked, Actor by) {
     if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
       return null;
@@ -204,16 +212,18 @@ public final class RecordedOrders implements OrderService {
     }
   }
 
-  /** Whoever orders a failover has clients that cannot write, and can help them without us. */
+  /**
+ * A failover is urgent, so its error explains the manual procedure.
+ */
   private static ControlDatabaseException notTaken(Operation.Kind kind, SQLException failure) {
     if (kind != Operation.Kind.FAILOVER) {
       return unavailable(failure);
     }
     return new ControlDatabaseException(
-        "The control database does not answer now, and without it no failover begins. If that"
-            + " cannot wait, see that the old primary is stopped, and promote a standby by hand"
-            + " (pg_promote(), or patronictl failover where Patroni decides): load balancers are"
-            + " led there, and the records follow later.",
+        "The control database is unavailable, so no failover can start. If you cannot"
++ " wait, make sure that the former primary is stopped, then promote a standby"
++ " manually with pg_promote() or, under Patroni, patronictl failover. Load"
++ " balancers are routed to the new primary, and the change is recorded later.",
         failure);
   }
 
@@ -239,7 +249,7 @@ public final class RecordedOrders implements OrderService {
             cluster.name(),
             "operation.awaits_approval",
             Actor.rule(SecondPerson.RULE),
-            "the policy asks for a second person: " + risk.sentence(),
+            "the policy requires a second user's approval: " + risk.sentence(),
             Map.of("operation", id.toString(), "loss", risk.sentence()));
     return List.of(ordered, asks);
   }

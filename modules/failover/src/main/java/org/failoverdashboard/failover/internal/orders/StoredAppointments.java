@@ -51,22 +51,22 @@ import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has switchovers ordered when their time has come.
- *
- * <p>Invariant: each is ordered in the transaction that ends it here. So whoever leads can go on
- * from the control database alone, and what is called off is not carried out. An order that was
- * refused before anything was touched gives it back, so that the whole window is there for it; one
- * that was begun and undone calls it off.
+ * Stores scheduled switchovers and submits them when they are due.
+ * <p>Invariant: one transaction submits the operation and ends the schedule entry, so a canceled switchover never runs and any leader instance can continue. A refused operation is retried within the window. A rolled-back one cancels the entry.
  */
 public final class StoredAppointments implements Appointments {
   private static final Logger LOG = System.getLogger(StoredAppointments.class.getName());
   private static final Actor RULE = Actor.rule("appointment");
   private static final Actor HOME = Actor.rule("home");
 
-  /** So often it is looked for primaries that are to go home, each time among some clusters. */
+  /**
+ * How often a batch of clusters is checked for a failback.
+ */
   private static final Duration HOMECOMINGS = Duration.ofSeconds(30);
 
-  /** After a refusal: each try is an order with its events. */
+  /**
+ * The retry delay after a refusal. Each attempt creates an operation and events.
+ */
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   private final Inventory inventory;
@@ -82,21 +82,31 @@ public final class StoredAppointments implements Appointments {
   private final Ids ids;
   private final Time time;
 
-  /** Whether that order has become a failover here, whatever the control database says by now. */
+  /**
+ * Whether this instance has started the operation, even if the control database lost that.
+ */
   private final Predicate<UUID> begun;
 
-  /** By which order each was carried out: the control database may lose its last seconds. */
+  /**
+ * The operation of each submitted switchover, in case the control database loses it.
+ */
   private final Map<UUID, UUID> kept = new HashMap<>();
 
-  /** Since when, in nanoseconds, those may not order them who set them; of this leader. */
+  /**
+ * When each requester was first seen without permission, in nanoseconds.
+ */
   private final Map<UUID, Long> barred = new HashMap<>();
 
-  /** Why the last order was refused of those that are to come again; of this leader. */
+  /**
+ * The last refusal of each reopened switchover.
+ */
   private final Map<UUID, Refusal> refusals = new HashMap<>();
 
   private record Refusal(String why, long atNanos) {}
 
-  /** Whose primary is looked after next, and when that was done last. */
+  /**
+ * Selects the next batch of clusters to check for a failback.
+ */
   private final Turns homecomings = new Turns(20);
 
   private long lookedForHomecomings;
@@ -143,7 +153,8 @@ public final class StoredAppointments implements Appointments {
         return before;
       }
     }
-    // To another cluster it is switched over at once only; of that nobody learns here.
+    // A switchover to another cluster cannot be scheduled. Do not reveal that the cluster
+// exists.
     Cluster of = inventory.cluster(request.cluster()).orElse(null);
     if (of != null && request.target() != null && of.node(request.target()).isEmpty()) {
       throw new InvalidInputException(List.of(OrderService.unknownTarget(of)));
@@ -152,7 +163,7 @@ public final class StoredAppointments implements Appointments {
     check(request);
     if (decision.outcome() != Outcome.SWITCH_OVER) {
       throw new InventoryConflictException(
-          "", "It could not be switched over now, so nothing is set: " + decision.reason() + ".");
+          "", "The switchover was not scheduled, because it would be refused now: " + decision.reason() + ".");
     }
     Cluster cluster = inventory.cluster(request.cluster()).orElseThrow();
     UUID id = ids.next();
@@ -192,7 +203,7 @@ public final class StoredAppointments implements Appointments {
     Instant now = time.now();
     if (request.at().isBefore(now) || request.at().isAfter(now.plus(FURTHEST))) {
       wrong.add(
-          new Violation("at", "must lie ahead, by %d days at most".formatted(FURTHEST.toDays())));
+          new Violation("at", "must be in the future, by at most %d days".formatted(FURTHEST.toDays())));
     }
     if (request.window().compareTo(SHORTEST_WINDOW) < 0
         || request.window().compareTo(LONGEST_WINDOW) > 0) {
@@ -210,15 +221,17 @@ public final class StoredAppointments implements Appointments {
     String reason = Reasons.required(given);
     Appointment appointment =
         appointment(id)
-            .orElseThrow(() -> new NotInInventoryException("There is no appointment " + id + "."));
-    String outcome = "called off by " + by.name() + ": " + reason;
+            .orElseThrow(() -> new NotInInventoryException("There is no scheduled switchover " + id + "."));
+    String outcome = "canceled by " + by.name() + ": " + reason;
     if (!asking(() -> callOff(appointment, by, reason, outcome))
         && appointment(id).filter(it -> it.state() == Appointment.State.KEPT).isPresent()) {
-      throw new InventoryConflictException("", "Its time has come: it was ordered.");
+      throw new InventoryConflictException("", "The switchover has already been submitted and cannot be canceled.");
     }
   }
 
-  /** Whether it was still to come. */
+  /**
+ * Cancels the switchover, and returns whether it was pending.
+ */
   private boolean callOff(Appointment appointment, Actor by, String reason, String outcome)
       throws SQLException {
     DomainEvent told = calledOff(appointment, by, reason);
@@ -245,7 +258,7 @@ public final class StoredAppointments implements Appointments {
         Optional.ofNullable(appointment.operation()).flatMap(orders::operation).orElseThrow();
     // Patroni says in its own words how far it came.
     String why =
-        (operation.term() == null ? "" : "it was begun and undone: ") + operation.outcome();
+        (operation.term() == null ? "" : "it started and was rolled back: ") + operation.outcome();
     DomainEvent told = calledOff(appointment, RULE, why);
     if (store.undone(appointment.id(), why, told)) {
       emitter.tell(told);
@@ -262,7 +275,9 @@ public final class StoredAppointments implements Appointments {
     return asking(() -> store.read(AppointmentStore.ALL)).stream().map(this::told).toList();
   }
 
-  /** Orders what is due where this observer leads, and calls off what cannot be. Every second. */
+  /**
+ * Submits due switchovers and cancels impossible ones, on the leader instance. Called every second.
+ */
   public void tend() throws SQLException {
     if (!leadership.leading()) {
       barred.clear();
@@ -288,7 +303,7 @@ public final class StoredAppointments implements Appointments {
         Homecoming home =
             Homecoming.of(seen.observations(), situation.closed(), time.now(), time.nanoTime())
                 .orElse(null);
-        // It is signed in to all servers before one is set: only where that is of use.
+        // Scheduling connects to all servers, so skip it if the target is down.
         if (home != null && answers(seen, home.target())) {
           bring(home);
         }
@@ -304,7 +319,7 @@ public final class StoredAppointments implements Appointments {
     try {
       make(home.request(), HOME, Set.of(), home.key());
     } catch (InventoryConflictException | InvalidInputException | NotInInventoryException not) {
-      // Another one is set, this one was called off, or the cluster cannot be switched over yet.
+      // Another is scheduled, this one was canceled, or a switchover is blocked.
       LOG.log(Level.DEBUG, not.getMessage());
     } catch (ControlDatabaseException away) {
       throw new SQLException(away.getMessage(), away);
@@ -333,7 +348,9 @@ public final class StoredAppointments implements Appointments {
     }
   }
 
-  /** What refused it may be gone at once: it is tried again a little later, and told at the end. */
+  /**
+ * A recent refusal delays the retry, and is the reported reason when the window ends.
+ */
   private @Nullable String obstacleOrRefusal(Stored each, long now) {
     String obstacle = obstacle(each);
     Refusal refusal = refusals.get(each.appointment().id());
@@ -344,7 +361,9 @@ public final class StoredAppointments implements Appointments {
         : obstacle;
   }
 
-  /** Why whoever set it may not order it now; null when they may. */
+  /**
+ * Returns why the requester may no longer switch over, or null.
+ */
   private @Nullable String barred(Appointment appointment) {
     Actor by = appointment.orderedBy();
     if (by.equals(HOME)) {
@@ -353,12 +372,12 @@ public final class StoredAppointments implements Appointments {
               .filter(cluster -> Homecoming.wants(cluster, appointment.target()))
               .isPresent()
           ? null
-          : "the policy does not bring %s to %s any more"
+          : "the policy no longer fails %s back to %s"
               .formatted(appointment.cluster(), appointment.target());
     }
     return authority.maySwitchOver(by, appointment.cluster())
         ? null
-        : "%s, who set it, may not switch %s over any more"
+        : "%s scheduled it, but no longer has permission to switch over %s"
             .formatted(by.name(), appointment.cluster());
   }
 
@@ -382,7 +401,9 @@ public final class StoredAppointments implements Appointments {
         .orElse(null);
   }
 
-  /** With what is in its way now. */
+  /**
+ * Adds the current obstacle.
+ */
   private Appointment told(Stored each) {
     Appointment appointment = each.appointment();
     if (appointment.state() != Appointment.State.TO_COME) {
@@ -411,7 +432,7 @@ public final class StoredAppointments implements Appointments {
               connection -> AppointmentStore.keep(connection, appointment.id()));
       kept.put(appointment.id(), order);
     } catch (InventoryConflictException | InvalidInputException | NotInInventoryException later) {
-      // Another order of the cluster runs: the window is there for that.
+      // Another operation is running. Retry within the window.
       LOG.log(Level.DEBUG, later.getMessage());
     } catch (ControlDatabaseException away) {
       throw new SQLException(away.getMessage(), away);
