@@ -20,7 +20,7 @@ class ClusterCounselTest {
       new ClusterCounsel(cluster.cluster().id(), room.means(), situation);
 
   @Test
-  void aFailoverLeadsOnlyAsLongAsItsObserverHasTheLease() {
+  void reportsLeadershipOnlyWhileHoldingTheLease() {
     assertThat(counsel.leading()).isTrue();
 
     room.records.leads = 2;
@@ -29,7 +29,7 @@ class ClusterCounselTest {
   }
 
   @Test
-  void onceItsClientsAreServedTheNextClusterHasItsTurn() {
+  void freesTheQueueSlotOnceWritable() {
     situation.forOthers(cluster.cluster());
     for (int number = 1; number < Precedence.AT_ONCE; number++) {
       situation.forOthers(PrecedenceTest.cluster(number, "a%d".formatted(number)));
@@ -43,7 +43,7 @@ class ClusterCounselTest {
   }
 
   @Test
-  void aPromotedNodeIsNoWitnessOfItself() throws InterruptedException {
+  void promotedNodeIsNotItsOwnWitness() throws InterruptedException {
     cluster.writes("beta", 1100, 2);
 
     assertThat(counsel.dead(cluster.node("beta"))).isFalse();
@@ -52,7 +52,7 @@ class ClusterCounselTest {
   }
 
   @Test
-  void aClusterThatIsOutOfSightIsWaitedFor() throws InterruptedException {
+  void waitsWhenTheClusterIsNotObserved() throws InterruptedException {
     room.blind = true;
     long asked = room.nanos;
 
@@ -62,14 +62,14 @@ class ClusterCounselTest {
   }
 
   @Test
-  void whoTakesWritesIsLookedAt() {
+  void probesTheNewPrimary() {
     counsel.leads(cluster.node("beta"));
 
     assertThat(room.looked).containsExactly(List.of("beta"));
   }
 
   @Test
-  void whoFollowsIsKnownToStreamFromTheNewPrimarysReplicationAddress() {
+  void registersTheNewUpstreamOfARepointedStandby() {
     counsel.streams(cluster.node("gamma"), cluster.node("beta"));
 
     assertThat(room.streaming)

@@ -59,35 +59,35 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void anOrderWakesIt() {
+  void wakesOnARequest() {
     supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "beta", "maintenance"));
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
-  void aFailoverThatIsFoundRunningWakesIt() {
+  void wakesOnARunningFailover() {
     supervisor.carryOn(room.claim());
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
-  void anIncidentThatIsFoundOpenWakesIt() {
+  void wakesOnAnOpenIncident() {
     supervisor.inherit(new ToldIncident(new UUID(0, 1), cluster, "alpha"));
 
     assertThat(log).containsExactly("ring");
   }
 
   @Test
-  void itDecidesOnceForEachWakingUntilItIsToldToEnd() throws InterruptedException {
+  void decidesOncePerWakeUpUntilStopped() throws InterruptedException {
     run(() -> {}, () -> {});
 
     assertThat(log).containsExactly("wait", "decide", "wait", "decide", "wait", "ring");
   }
 
   @Test
-  void itDoesNotEndInTheMiddleOfAFailover() throws InterruptedException {
+  void doesNotStopDuringAFailover() throws InterruptedException {
     situation.failoverBegan(cluster);
 
     run(supervisor::end, () -> situation.failoverAbandoned(cluster));
@@ -96,7 +96,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void aSuspicionIsConsideredAgainWithoutAnybodyWakingIt() throws InterruptedException {
+  void reevaluatesASuspicionWithoutAWakeUp() throws InterruptedException {
     room.seen.fails("alpha", FailureKind.TIMED_OUT);
 
     run(() -> {});
@@ -105,7 +105,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void whereAllIsWellTimeAloneWakesItAfterASecond() throws InterruptedException {
+  void timerWakesAHealthyClusterAfterOneSecond() throws InterruptedException {
     run(() -> {});
     log.clear();
 
@@ -119,7 +119,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void anObserverThatWaitsForItsWordDoesNotWaitForThatSecond() throws InterruptedException {
+  void timerWakesAtOnceWhenAVoteIsAwaited() throws InterruptedException {
     run(() -> {});
     log.clear();
     situation.promoting(Map.of(cluster, room.seen.node("beta").id()));
@@ -130,7 +130,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void thatAHealthyClusterIsHealthyStillWakesItAfterASecond() throws InterruptedException {
+  void healthyProbeWakesOnlyAfterOneSecond() throws InterruptedException {
     run(() -> {});
     assertThat(wakes()).isFalse();
 
@@ -139,7 +139,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void aLostPrimaryWakesItAtOnce() throws InterruptedException {
+  void wakesWhenThePrimaryFails() throws InterruptedException {
     run(() -> {});
 
     room.seen.fails("alpha", FailureKind.CONNECTION_LOST);
@@ -148,7 +148,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void aLostStandbyWakesItAtOnce() throws InterruptedException {
+  void wakesWhenAStandbyFails() throws InterruptedException {
     run(() -> {});
 
     room.seen.refuses("beta");
@@ -157,7 +157,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void theEndOfAShortTroubleWakesItAtOnce() throws InterruptedException {
+  void wakesOnRecovery() throws InterruptedException {
     run(() -> {});
     room.diagnosed = Kind.DEGRADED;
     supervisor.consider();
@@ -168,7 +168,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void aChangeOfTheInventoryWakesItAtOnce() throws InterruptedException {
+  void wakesOnAnInventoryChange() throws InterruptedException {
     run(() -> {});
 
     room.seen.paused();
@@ -178,7 +178,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void aChangeOfWhoActsOnTheServersWakesItAtOnce() throws InterruptedException {
+  void wakesOnAnOwnershipChange() throws InterruptedException {
     run(() -> {});
     log.clear();
     ClusterObserved seen = room.observed();
@@ -190,7 +190,7 @@ class ClusterSupervisorBellTest implements ClusterSupervisor.Bell {
   }
 
   @Test
-  void anErrorIsToldAndTheFailoverBeginsASecondLater() throws InterruptedException {
+  void reportsAnErrorAndFailsOverOneSecondLater() throws InterruptedException {
     room.seen = TestCluster.dead();
     RuntimeException error = new IllegalStateException("unexpected");
     errors.add(error);

@@ -21,12 +21,14 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Somebody else has a say: whoever acts on the servers, Patroni, or a person. */
+/**
+ * Tests how the supervisor yields to another manager, to Patroni or to a user.
+ */
 class ClusterSupervisorGivingWayTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
 
   @Test
-  void aFailoverIsLeftToOthersOnlyOnceEachServerWasSeen() throws InterruptedException {
+  void yieldsToAnotherManagerOnlyAfterProbingAllNodes() throws InterruptedException {
     room.seen = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
     ClusterSupervisor supervisor = room.supervisor(new WatchedOnly());
     supervisor.carryOn(room.claim());
@@ -40,7 +42,7 @@ class ClusterSupervisorGivingWayTest {
   }
 
   @Test
-  void noCommitIsLetGoOnAloneWhereOthersAct() throws InterruptedException {
+  void refusesCommitAloneInAMonitorOnlyCluster() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     room.servers.down.clear();
     ClusterSupervisor supervisor = room.supervisor(new WatchedOnly());
@@ -53,7 +55,7 @@ class ClusterSupervisorGivingWayTest {
   }
 
   @Test
-  void anOrderThatEndedAFailoverIsConsideredAtOnce() throws InterruptedException {
+  void reevaluatesAtOnceAfterARequestEndsAFailover() throws InterruptedException {
     room.seen.refusesForLong("gamma");
     room.servers.down.clear();
     room.servers.down.add("gamma");
@@ -68,7 +70,7 @@ class ClusterSupervisorGivingWayTest {
   }
 
   @Test
-  void afterAnOrderForPatroniTheClusterIsConsideredAtOnce() throws InterruptedException {
+  void reevaluatesAtOnceAfterAPatroniOperation() throws InterruptedException {
     ClusterSupervisor supervisor =
         room.supervisor(
             new Means(

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a supervisor asks of standbys and does to them, apart from a failover. */
+/**
+ * Tests how the supervisor polls and repoints standbys.
+ */
 class ClusterSupervisorStandbysTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
@@ -20,7 +22,7 @@ class ClusterSupervisorStandbysTest {
   /** Nothing may be pointed anywhere while standbys are cut. */
   @ParameterizedTest
   @ValueSource(strings = {"a running failover", "an order", "a suspicion"})
-  void aLostStandbyIsPointedToThePrimaryUntilThatMayChange(String by) throws InterruptedException {
+  void stopsRepointingWhenThePrimaryMayChange(String by) throws InterruptedException {
     room.seen
         .published("beta")
         .writes("beta", 2000, 2)
@@ -45,7 +47,7 @@ class ClusterSupervisorStandbysTest {
   }
 
   @Test
-  void thoseThatDoNotTakeTheirUpstreamBackAreTriedASecondLaterEachTime()
+  void retriesAFailedReattachAfterOneSecond()
       throws InterruptedException {
     room.seen.refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
     for (int times = 0; times < 2; times++) {
@@ -66,7 +68,7 @@ class ClusterSupervisorStandbysTest {
 
   /** Their answers may prove it dead at once. */
   @Test
-  void aboutAPrimaryThatRefusesTheyAreAskedOftenFromTheStart() throws InterruptedException {
+  void pollsFastWhenThePrimaryRefusesConnections() throws InterruptedException {
     room.seen.refuses("alpha");
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     Situation situation = room.situation();
@@ -80,7 +82,7 @@ class ClusterSupervisorStandbysTest {
   }
 
   @Test
-  void whatTheyWereAskedForAFailoverThatCannotBeClaimedIsCalledOff() throws InterruptedException {
+  void cancelsUpstreamQueriesWhenTheClaimFails() throws InterruptedException {
     room.seen = TestCluster.dead();
     room.records.down.add("claim");
 
@@ -91,7 +93,7 @@ class ClusterSupervisorStandbysTest {
 
   /** Nothing of them runs for the first time when it counts. */
   @Test
-  void aRehearsalGoesThroughTheLossAFailoverAndASwitchover() throws InterruptedException {
+  void warmUpCoversDetectionFailoverAndSwitchover() throws InterruptedException {
     FakeRoom both = new FakeRoom(room.seen);
     Rehearsal.of(room.seen.electorate(), both, both);
     Rehearsal.of(room.seen.electorate(), room.seen.node("beta"), both, both);

@@ -28,7 +28,7 @@ class ClusterSupervisorTest {
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
 
   @Test
-  void aDeadPrimaryIsReplaced() throws InterruptedException {
+  void failsOverADeadPrimary() throws InterruptedException {
     assertThat(room.supervisor().consider()).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.records.log).startsWith("claim").contains("publish beta").endsWith("completed");
@@ -44,7 +44,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whereManyAreLostTogetherItWaitsForItsTurnAndNotForLong() throws InterruptedException {
+  void waitsBrieflyWhenTheFailoverQueueIsFull() throws InterruptedException {
     Situation situation = room.situation();
     for (int number = 0; number < Precedence.AT_ONCE; number++) {
       situation.forOthers(PrecedenceTest.cluster(number, "a%d".formatted(number)));
@@ -61,7 +61,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void noFailoverBeginsOnASharedLookAtAFleetThatHasFailedSince() throws InterruptedException {
+  void doesNotFailOverFromAStaleFleetView() throws InterruptedException {
     Situation situation = room.situation();
     room.fleet.addAll(TestFleet.scattered(60).seen());
     situation.routine(room.observed());
@@ -80,7 +80,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aSuspicionIsToldAndTheWitnessesThatAnswerAreAsked() throws InterruptedException {
+  void recordsASuspicionAndPollsRespondingWitnesses() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("gamma").fails("alpha", FailureKind.TIMED_OUT);
 
     assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
@@ -92,7 +92,7 @@ class ClusterSupervisorTest {
 
   /** Their questions would take the cores from whoever is promoted. */
   @Test
-  void manyThatAreLostTogetherAskNoMoreThanOne() throws InterruptedException {
+  void suspectedClustersShareOnePollingRate() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -116,7 +116,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void witnessesAreAskedSeldomUntilTheSilenceLimitAndOftenFromThenOn() throws InterruptedException {
+  void pollsFasterOnceTheSilenceLimitExpires() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     long lost =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
@@ -133,7 +133,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whatTheWitnessesProveIsActedOnAtOnce() throws InterruptedException {
+  void actsAtOnceOnWitnessEvidence() throws InterruptedException {
     TestCluster dead = room.seen;
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
     ClusterSupervisor supervisor = room.supervisor();
@@ -147,7 +147,7 @@ class ClusterSupervisorTest {
 
   /** The records of the failover that cut them are lost, and so is the observer that led it. */
   @Test
-  void standbysThatWereLeftCutGetTheirUpstreamBackToBearWitness() throws InterruptedException {
+  void reattachesDetachedStandbysAsWitnesses() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
 
     assertThat(room.supervisor().consider()).isEqualTo(Next.AT_ONCE);
@@ -157,7 +157,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whereNobodyKnowsTheUpstreamOfOneThatWasLeftCutItIsSaid() throws InterruptedException {
+  void reportsADetachedStandbyWithAnUnknownUpstream() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.records.lastUpstream = "";
     ClusterSupervisor supervisor = room.supervisor();
@@ -173,7 +173,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whatIsNotSeenIsNotDecidedAbout() throws InterruptedException {
+  void makesNoDecisionWithoutObservations() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     room.blind = true;
 
@@ -183,7 +183,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void ofANodeWhoseClusterIsNotSeenNothingIsProved() throws InterruptedException {
+  void doesNotDeclareAnUnobservedNodeDead() throws InterruptedException {
     ClusterCounsel counsel =
         new ClusterCounsel(room.seen.cluster().id(), room.means(), room.situation());
     room.blind = true;
@@ -193,7 +193,7 @@ class ClusterSupervisorTest {
 
   /** Another observer promotes beta, and needs to hear whether it is dead. */
   @Test
-  void whoeverLooksTestifiesOfTheNodeThatIsBeingPromoted() throws InterruptedException {
+  void votesOnTheNodeBeingPromoted() throws InterruptedException {
     room.seen =
         TestCluster.dead().observersRequired(2).refuses("beta").receivesNothing("gamma", 1000);
     room.records.own = 2;
@@ -208,7 +208,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whereAllIsWellOnlyAnObservationIsAReasonToConsiderAgain() throws InterruptedException {
+  void healthyClusterWaitsForTheNextObservation() throws InterruptedException {
     FakeRoom well = new FakeRoom(TestCluster.healthy());
 
     assertThat(well.supervisor().consider()).isEqualTo(Next.WHEN_OBSERVED);
@@ -216,7 +216,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void anotherObserverThatHasLostAPrimaryWaitsForWhatThisOneSays() throws LedgerException {
+  void voteIsAwaitedWhenAnotherInstanceSuspectsThePrimary() throws LedgerException {
     FakeRoom well = new FakeRoom(TestCluster.healthy());
     Situation situation = well.situation();
     well.records.suspected.add(well.seen.cluster().id());
@@ -228,7 +228,7 @@ class ClusterSupervisorTest {
 
   /** Scenario 18: it leads again when it wakes, under another token than its decision's. */
   @Test
-  void whoLostTheLeaseAndLeadsAgainDoesNotGoOnWithTheOldPlan() throws InterruptedException {
+  void dropsTheOldPlanAfterRegainingTheLease() throws InterruptedException {
     room.records.afterRecord =
         () -> {
           room.records.leads = 2;
@@ -243,7 +243,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aResumedFailoverIsGivenUpWhenTheClusterWasPaused() throws InterruptedException {
+  void abandonsAResumedFailoverWhenPaused() throws InterruptedException {
     room.seen.paused();
     room.records.progress = cutBefore();
 
@@ -254,7 +254,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aPromotionThatWasIntendedIsFinishedEvenIfTheClusterWasPaused() throws InterruptedException {
+  void finishesAnIntendedPromotionWhenPaused() throws InterruptedException {
     room.seen.cut("beta", 1000).paused();
     room.records.progress =
         new Progress(room.seen.node("beta").id(), false, cutBefore().upstreams());
@@ -265,7 +265,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aResumedFailoverNeedsAsManyVotesAsTheFirst() throws InterruptedException {
+  void resumedFailoverRequiresTheSameVotes() throws InterruptedException {
     room.seen.observersRequired(2);
 
     ClusterSupervisor supervisor = room.supervisor();
@@ -280,7 +280,7 @@ class ClusterSupervisorTest {
 
   /** The standbys were cut by us: a primary that answers nobody may be alive. */
   @Test
-  void theSilenceOfStandbysThatWereCutProvesNothing() throws InterruptedException {
+  void detachedStandbysAreNoEvidenceOfFailure() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .fails("alpha", FailureKind.TIMED_OUT)
@@ -301,7 +301,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aPrimaryThatAnswersAgainBeforeAPromotionKeepsItsRole() throws InterruptedException {
+  void keepsAPrimaryThatReturnsBeforeThePromotion() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
     room.records.progress = new Progress(null, true, cutBefore().upstreams());
@@ -315,7 +315,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void anIncidentToldByAnEarlierLeaderIsEndedByWhoLeadsNow() throws InterruptedException {
+  void closesThePreviousLeadersIncident() throws InterruptedException {
     room.seen = TestCluster.healthy();
     ToldIncident told = new ToldIncident(new UUID(0, 9), room.seen.cluster().id(), "alpha");
     room.records.open.put(told.id(), told);
@@ -335,7 +335,7 @@ class ClusterSupervisorTest {
 
   /** A new leader may decide before it has read that a failover runs. */
   @Test
-  void itsOwnIncidentEndsWithTheFailoverThatItCarriesOn() throws InterruptedException {
+  void closesTheLocalIncidentAfterAResumedFailover() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     room.records.down.add("claim");
     supervisor.consider();
@@ -358,7 +358,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whatIsToldIsRecordedUntilItHasEnded() throws InterruptedException {
+  void storesAnIncidentUntilItEnds() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = room.supervisor();
 
@@ -372,7 +372,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aStrayPrimaryIsFencedAfterTheIntentIsRecorded() throws InterruptedException {
+  void recordsTheIntentBeforeFencing() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
     room.servers.down.clear();
 
@@ -384,7 +384,7 @@ class ClusterSupervisorTest {
 
   /** Scenario 18: by then the stray may be the primary again. */
   @Test
-  void whoWasPausedBeforeFencingFencesNobody() throws InterruptedException {
+  void doesNotFenceAfterAProcessPause() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
     room.servers.down.clear();
     room.records.afterRecord = () -> room.nanos += Duration.ofSeconds(30).toNanos();
@@ -395,7 +395,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void aStrayPrimaryOfAPausedClusterIsLeftAlone() throws InterruptedException {
+  void doesNotFenceInAPausedCluster() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta").paused();
     room.servers.down.clear();
 
@@ -406,7 +406,7 @@ class ClusterSupervisorTest {
 
   /** Scenario 20, with several observers: one alone does not call a promoted server dead. */
   @Test
-  void aPromotedServerIsDeadOnlyByTheVotesThePolicyAsksFor() throws InterruptedException {
+  void declaresAPromotedNodeDeadOnlyWithEnoughVotes() throws InterruptedException {
     room.seen.observersRequired(2).maxLossBytes(10_000);
     room.records.progress =
         new Progress(room.seen.node("beta").id(), false, cutBefore().upstreams());
@@ -429,7 +429,7 @@ class ClusterSupervisorTest {
   }
 
   @Test
-  void whoListensHearsWhatWasDecidedFromWhat() throws InterruptedException {
+  void listenerReceivesTheSnapshotAndDecision() throws InterruptedException {
     List<String> heard = new ArrayList<>();
     ClusterSupervisor supervisor =
         new ClusterSupervisor(

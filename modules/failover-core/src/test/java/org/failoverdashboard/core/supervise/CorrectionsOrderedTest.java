@@ -12,7 +12,9 @@ import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 
-/** A person names the primary, or lets it confirm commits alone. */
+/**
+ * Tests the adopt and commit-alone operations.
+ */
 class CorrectionsOrderedTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
@@ -23,7 +25,7 @@ class CorrectionsOrderedTest {
 
   /** The records refuse an intent of any other term. */
   @Test
-  void whoeverWritesBesideTheNamedOneIsFencedInTheNewTerm() throws InterruptedException {
+  void adoptionFencesOtherWritersInTheNewTerm() throws InterruptedException {
     room.seen.writes("gamma", 1100, 2);
 
     order(PlacedOrder.Kind.ADOPT, "gamma");
@@ -33,7 +35,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void aNamedOneGetsItsWritersBackOnceTheOtherIsSeenFenced() throws InterruptedException {
+  void unfencesTheAdoptedNodeAfterOthersAreFenced() throws InterruptedException {
     fencedBesideBeta();
     room.onLook = () -> room.seen.readOnly("beta", 1100, 2);
 
@@ -43,7 +45,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void inAClusterThatIsNoLongerWatchedItGetsNone() throws InterruptedException {
+  void doesNotUnfenceInAnUnmonitoredCluster() throws InterruptedException {
     fencedBesideBeta();
     room.onLook = () -> room.blind = true;
 
@@ -53,7 +55,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void besideOneThatCouldNotBeFencedItGetsNone() throws InterruptedException {
+  void doesNotUnfenceWhileAnotherWriterRemains() throws InterruptedException {
     fencedBesideBeta();
     room.servers.failing.add("fence beta");
 
@@ -65,7 +67,7 @@ class CorrectionsOrderedTest {
 
   /** Each try takes a term. */
   @Test
-  void anAdoptionThatCouldNotBeFinishedIsNotRepeatedWithinASecond() throws InterruptedException {
+  void retriesAFailedAdoptionAfterOneSecond() throws InterruptedException {
     room.records.down.add("carry out adoption-ordered");
     order(PlacedOrder.Kind.ADOPT, "alpha");
     room.records.down.clear();
@@ -79,7 +81,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void thePrimaryIsLookedAtUntilItHasTakenUpForWhomCommitsWait() throws InterruptedException {
+  void commitAloneProbesUntilTheSettingApplies() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     Queue<String> takenUp = new ArrayDeque<>(List.of("ANY 1 (*)", "ANY 1 (*)", ""));
     room.onLook = () -> room.seen.synchronous(takenUp.remove()).writes("alpha", 1000);
@@ -91,7 +93,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void itHasFiveSecondsForThat() throws InterruptedException {
+  void commitAloneTimesOutAfterFiveSeconds() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     long ordered = room.nanos;
 
@@ -102,7 +104,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void aPrimaryThatDiesMeanwhileIsReplacedAtOnce() throws InterruptedException {
+  void failsOverAtOnceIfThePrimaryDiesDuringCommitAlone() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     room.onLook = () -> room.seen = TestCluster.dead();
     long ordered = room.nanos;
@@ -117,7 +119,7 @@ class CorrectionsOrderedTest {
   }
 
   @Test
-  void whereNoCommitWaitsNoneIsLetGoOnAlone() throws InterruptedException {
+  void refusesCommitAloneWhenNoCommitWaits() throws InterruptedException {
     order(PlacedOrder.Kind.COMMIT_ALONE, "alpha");
 
     assertThat(room.records.log).containsExactly("refuse nothing-waits");

@@ -19,7 +19,7 @@ class CorrectionsTest {
   private final ClusterSupervisor supervisor = room.supervisor();
 
   @Test
-  void whoTakesWritesIsPublished() throws InterruptedException {
+  void publishesTheWritableNode() throws InterruptedException {
     room.seen.published(null);
 
     supervisor.consider();
@@ -33,7 +33,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void whoWasPromotedByHandIsPublishedAsPartOfTheIncident() throws InterruptedException {
+  void recordsAManualPromotionInTheIncident() throws InterruptedException {
     room.seen = TestCluster.dead().paused();
     supervisor.consider();
 
@@ -46,7 +46,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void whoDoesNotLeadPublishesNobody() throws InterruptedException {
+  void nonLeaderDoesNotPublish() throws InterruptedException {
     room.seen.published(null);
     room.records.own = 2;
 
@@ -56,7 +56,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void whatCouldNotBePublishedIsTriedAgainLater() throws InterruptedException {
+  void retriesAFailedPublication() throws InterruptedException {
     room.seen.published(null);
     room.records.down.add("adopt");
     supervisor.consider();
@@ -66,7 +66,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aStrayThatWasFencedIsToldAndLookedAt() throws InterruptedException {
+  void recordsAndProbesAFencedPrimary() throws InterruptedException {
     stray();
 
     supervisor.consider();
@@ -81,7 +81,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aStrayThatCouldNotBeFencedIsTriedLaterAndLaterUntilItIs() throws InterruptedException {
+  void retriesFencingWithBackoff() throws InterruptedException {
     stray();
     room.servers.failing.add("fence alpha");
     supervisor.consider();
@@ -95,7 +95,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aFenceThatCouldNotBeRecordedIsTriedASecondLaterEachTime() throws InterruptedException {
+  void retriesAFailedFenceIntentAfterOneSecond() throws InterruptedException {
     stray();
     for (int times = 0; times < 2; times++) {
       room.records.down.add("intend to fence alpha");
@@ -106,7 +106,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void anIntentThatTookASecondIsTooOldToFenceBy() throws InterruptedException {
+  void doesNotFenceWithAStaleIntent() throws InterruptedException {
     stray();
     room.records.afterRecord = () -> room.passes(Duration.ofSeconds(1));
 
@@ -116,7 +116,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void oneThatTookALittleLessIsNot() throws InterruptedException {
+  void fencesWithAnIntentJustWithinTheLimit() throws InterruptedException {
     stray();
     room.records.afterRecord = () -> room.passes(Duration.ofSeconds(1).minusNanos(1));
 
@@ -127,7 +127,7 @@ class CorrectionsTest {
 
   /** Scenario 18: its leader slept, and took the writers away after the switchover was undone. */
   @Test
-  void aPrimaryThatNoSwitchoverHoldsGetsItsWritersBackInATermOfItsOwn()
+  void releasesALeftoverQuiesceInANewTerm()
       throws InterruptedException {
     quiesced();
 
@@ -141,7 +141,7 @@ class CorrectionsTest {
 
   /** It may promote a standby any moment. */
   @Test
-  void aPrimaryThatNothingShowsToBeQuiescedByThisInstallationIsLeftToTheOther()
+  void doesNotReleaseAnotherInstallationsQuiesce()
       throws InterruptedException {
     quiesced();
     ClusterSupervisor holdsNothing = room.supervisor(new HoldsNothing());
@@ -156,7 +156,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void recordsThatCannotBeReadShowNothingOfTheKind() throws InterruptedException {
+  void doesNotReleaseWhenRecordsAreUnreadable() throws InterruptedException {
     quiesced();
     room.records.undone.add(7L);
     room.records.down.add("undone");
@@ -184,7 +184,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aPrimaryThatGotThemBackMeanwhileIsLeftAlone() throws InterruptedException {
+  void skipsAnAlreadyReleasedPrimary() throws InterruptedException {
     quiesced();
     room.onLook = () -> room.seen = TestCluster.healthy();
 
@@ -196,7 +196,7 @@ class CorrectionsTest {
 
   /** Clients are led by what was seen last. */
   @Test
-  void aPrimaryThatGotThemBackIsLookedAtAfterwards() throws InterruptedException {
+  void probesThePrimaryAfterRelease() throws InterruptedException {
     quiesced();
     room.servers.onCall = _ -> room.looked.clear();
 
@@ -206,7 +206,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void whoLostTheLeaseWhileItLookedGivesNoWritersBack() throws InterruptedException {
+  void doesNotReleaseAfterLosingTheLease() throws InterruptedException {
     quiesced();
     room.onLook = () -> room.records.leads = 2;
 
@@ -216,7 +216,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aPrimaryThatDoesNotTakeThemBackIsTriedLaterUntilItDoes() throws InterruptedException {
+  void retriesAFailedRelease() throws InterruptedException {
     quiesced();
     room.servers.failing.add("release alpha");
     supervisor.consider();
@@ -230,7 +230,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void whileASwitchoverHoldsItItDoesNot() throws InterruptedException {
+  void doesNotReleaseDuringASwitchover() throws InterruptedException {
     quiesced();
     Situation situation = room.situation();
     situation.failoverBegan(room.seen.cluster().id());
@@ -241,7 +241,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void norWhereTheRecordsForbidIt() throws InterruptedException {
+  void doesNotReleaseWhenTheRecordIsRejected() throws InterruptedException {
     quiesced();
     room.records.down.add("adopt");
 
@@ -253,7 +253,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void norWherePeopleForbidIt() throws InterruptedException {
+  void doesNotReleaseWhenPausedOrInMaintenance() throws InterruptedException {
     quiesced();
     room.seen.paused();
     supervisor.consider();
@@ -265,7 +265,7 @@ class CorrectionsTest {
   }
 
   @Test
-  void aPrimaryThatSomebodyElseMadeReadOnlyIsLeftToThem() throws InterruptedException {
+  void doesNotReleaseAManuallyReadOnlyPrimary() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
 

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A switchover took alpha's writers, and the control database was lost with whoever led it. */
+/**
+ * Tests a quiesced primary after both the control database and the leader instance were lost.
+ */
 class CorrectionsUnrecordedTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -36,7 +38,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void thePrimaryGetsItsWritersBackAfterAMinuteWithoutARecord() throws InterruptedException {
+  void releasesAfterAMinuteWithoutTheControlDatabase() throws InterruptedException {
     assertReleasedAfterAMinute();
 
     assertThat(room.records.log).isEmpty();
@@ -44,7 +46,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void whileTheControlDatabaseAnswersThatIsForWhoeverLeads() throws InterruptedException {
+  void leavesReleaseToTheLeaderWhileTheControlDatabaseIsUp() throws InterruptedException {
     watchFor(30);
     room.database = ControlDatabase.State.READY;
     watchFor(2);
@@ -54,7 +56,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void anotherSwitchoverHasAMinuteOfItsOwn() throws InterruptedException {
+  void newSwitchoverRestartsTheWait() throws InterruptedException {
     watchFor(30);
     room.seen = quiesced(8).streams("gamma", 1000);
 
@@ -63,7 +65,7 @@ class CorrectionsUnrecordedTest {
 
   /** An observer that slept cannot know what happened meanwhile. */
   @Test
-  void afterTenSecondsWithoutALookTheMinuteBeginsAnew() throws InterruptedException {
+  void tenSecondGapRestartsTheWait() throws InterruptedException {
     watchFor(55);
     room.passes(Duration.ofSeconds(10));
 
@@ -71,7 +73,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void afterALittleLessItGoesOn() throws InterruptedException {
+  void shorterGapDoesNotRestartTheWait() throws InterruptedException {
     watchFor(55);
 
     considerAfter(Duration.ofSeconds(10).minusNanos(1));
@@ -81,7 +83,7 @@ class CorrectionsUnrecordedTest {
 
   /** One that was told to leave recovery would not connect again. */
   @Test
-  void aStandbyThatWasCutGetsItsUpstreamBackAndHasToStreamFirst() throws InterruptedException {
+  void reattachesStandbysBeforeRelease() throws InterruptedException {
     room.seen.cut("gamma", 1000);
     watchFor(60);
     assertThat(room.servers.log).containsExactly("restore gamma");
@@ -94,7 +96,7 @@ class CorrectionsUnrecordedTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"receives nothing", "is gone", "is in maintenance", "has no record"})
-  void besideAStandbyThatCannotBeMadeToStreamNothingIsDone(String gamma)
+  void doesNotReleaseWhileAStandbyCannotStream(String gamma)
       throws InterruptedException {
     room.seen = quiesced(7);
     switch (gamma) {
@@ -113,7 +115,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void aServerOfAnotherClusterAtAStandbysAddressIsNotTouched() throws InterruptedException {
+  void ignoresAnotherClustersServer() throws InterruptedException {
     room.seen = quiesced(7).stranger("gamma", 1000);
 
     watchFor(60);
@@ -122,7 +124,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void thatTheStandbysStreamedBeforeTheyWereAskedProvesNothing() throws InterruptedException {
+  void requiresFreshEvidenceOfStreaming() throws InterruptedException {
     room.nanos = TestCluster.NOW;
 
     watchFor(60);
@@ -132,7 +134,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void aClusterThatIsNoLongerWatchedProvesNothing() throws InterruptedException {
+  void doesNotReleaseInAnUnmonitoredCluster() throws InterruptedException {
     watchFor(59);
     room.onLook = () -> room.blind = true;
 
@@ -143,7 +145,7 @@ class CorrectionsUnrecordedTest {
   }
 
   @Test
-  void aPrimaryThatDoesNotTakeThemBackIsTriedASecondLaterEachTime() throws InterruptedException {
+  void retriesAFailedReleaseAfterOneSecond() throws InterruptedException {
     watchFor(59);
     room.passes(SECOND);
     for (int times = 0; times < 2; times++) {

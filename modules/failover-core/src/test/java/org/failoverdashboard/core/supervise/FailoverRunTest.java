@@ -20,14 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What follows from how a failover or switchover ends. */
+/**
+ * Tests the supervisor's state after each way that a failover or switchover can end.
+ */
 class FailoverRunTest {
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
   private final Situation situation = room.situation();
   private final ClusterSupervisor supervisor = room.supervisor(situation);
 
   @Test
-  void whileItRunsNobodyElseOfThisObserverBeginsWithIt() throws InterruptedException {
+  void doesNotResumeItsOwnRunningFailover() throws InterruptedException {
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
         what -> {
@@ -44,7 +46,7 @@ class FailoverRunTest {
   /** The first reading may have begun before the end was recorded. */
   @ParameterizedTest
   @ValueSource(strings = {"completed", "abandoned", "switchover"})
-  void oneWhoseEndTheRecordsHaveLostIsCarriedOnAtTheSecondReading(String how)
+  void resumesOnTheSecondReadWhenTheEndWasLost(String how)
       throws InterruptedException {
     switch (how) {
       case "abandoned" -> room.servers.onCall = what -> room.seen.paused();
@@ -61,7 +63,7 @@ class FailoverRunTest {
 
   /** Both hold every commit; a command may have made another server of beta a moment later. */
   @Test
-  void aNodeThatACommandWorksOnIsLeftAlone() throws InterruptedException {
+  void skipsANodeThatIsBeingRebuilt() throws InterruptedException {
     situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
 
     supervisor.consider();
@@ -71,7 +73,7 @@ class FailoverRunTest {
 
   /** What still runs then only waits, as for a stream that a missing slot keeps from beginning. */
   @Test
-  void oneThatTheCommandHasStartedIsTakenWhetherOrNotItReturns() throws InterruptedException {
+  void includesARebuiltStandbyWhileItsCommandStillRuns() throws InterruptedException {
     long now = room.nanos;
     room.nanos = now - Duration.ofMinutes(2).toNanos();
     situation.workBegins(room.seen.cluster().id(), room.seen.node("beta").id());
@@ -83,7 +85,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void afterOneThatWasCompletedTheClusterCoolsDown() throws InterruptedException {
+  void completedFailoverStartsTheCoolDown() throws InterruptedException {
     supervisor.consider();
     room.passes(Duration.ofSeconds(3));
 
@@ -92,7 +94,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void oneThatWasGivenUpIsToldKeptAndNotBegunAgainSoon() throws InterruptedException {
+  void abandonedFailoverIsRecordedAndBacksOff() throws InterruptedException {
     room.servers.onCall = what -> room.seen.paused();
     supervisor.consider();
     assertThat(room.records.log).contains("abandoned");
@@ -106,7 +108,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void oneThatWasSuspendedIsToldAndMayBeCarriedOn() throws InterruptedException {
+  void suspendedFailoverIsRecordedAndResumable() throws InterruptedException {
     room.records.down.add("intend [CUT]");
 
     supervisor.consider();
@@ -132,7 +134,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void afterOneThatEndedWellNothingIsPutOffForLong() throws InterruptedException {
+  void completedFailoverResetsTheBackoff() throws InterruptedException {
     room.records.down.add("intend [CUT]");
     supervisor.consider();
     room.records.down.clear();
@@ -148,7 +150,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void oneThatEndedByAnErrorMayBeCarriedOn() {
+  void failoverIsResumableAfterAnError() {
     room.servers.onCall =
         what -> {
           throw new IllegalStateException("a mistake");
@@ -161,7 +163,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void oneThatCouldNotBeClaimedIsToldAndTriedAgainLater() throws InterruptedException {
+  void failedClaimIsRecordedAndRetried() throws InterruptedException {
     room.records.down.add("claim");
     supervisor.consider();
     assertThat(room.told.getLast().payload()).containsEntry("rule", "no-claim");
@@ -172,14 +174,14 @@ class FailoverRunTest {
   }
 
   @Test
-  void anErrorIsNotRepeatedAtOnce() throws InterruptedException {
+  void backsOffAfterAnError() throws InterruptedException {
     supervisor.failed();
 
     assertTriedAgainAfter(Duration.ofSeconds(1));
   }
 
   @Test
-  void noCoolDownFollowsOnASwitchover() throws InterruptedException {
+  void switchoverStartsNoCoolDown() throws InterruptedException {
     orderSwitchover();
 
     assertThat(supervisor.consider()).isEqualTo(Next.WHEN_WOKEN);
@@ -190,7 +192,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void whileASwitchoverRunsNobodyElseOfThisObserverBeginsWithIt() throws InterruptedException {
+  void doesNotResumeItsOwnRunningSwitchover() throws InterruptedException {
     orderSwitchover();
     List<Boolean> offered = new ArrayList<>();
     room.servers.onCall =
@@ -202,7 +204,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void whatHappensAfterASwitchoverIsAnotherIncident() throws InterruptedException {
+  void failureAfterASwitchoverOpensANewIncident() throws InterruptedException {
     orderSwitchover();
     supervisor.consider();
     DomainEvent ordered = told("incident.ordered");
@@ -214,7 +216,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void aSwitchoverIsToldWithTheOutageThatItCost() throws InterruptedException {
+  void switchoverRecordsItsOutage() throws InterruptedException {
     orderSwitchover();
     room.records.afterRecord = () -> room.passes(Duration.ofMillis(10));
     room.servers.onCall =
@@ -240,7 +242,7 @@ class FailoverRunTest {
   }
 
   @Test
-  void aSwitchoverThatWasSuspendedIsToldAndMayBeCarriedOn() throws InterruptedException {
+  void suspendedSwitchoverIsRecordedAndResumable() throws InterruptedException {
     orderSwitchover();
     room.records.down.add("intend [QUIESCE, RESTORE, RELEASE]");
 

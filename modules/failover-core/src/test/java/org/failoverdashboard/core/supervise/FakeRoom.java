@@ -44,7 +44,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** What one supervision sees, acts with and tells, in memory; it sees what its test says. */
+/**
+ * An in-memory environment for a supervisor, with a manual clock and scripted observations.
+ */
 public final class FakeRoom implements ClusterWatches, Together, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
   public static final ClusterSupervisor.Bell NO_BELL =

@@ -15,7 +15,9 @@ import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/** Servers that do what is asked of them, but for those that are down, and write it down. */
+/**
+ * Fake servers that log each operation, and fail it if they are down.
+ */
 public final class FakeServers implements Servers {
   public final List<String> log = new ArrayList<>();
   public final Set<String> down = new HashSet<>(Set.of("alpha"));

@@ -6,7 +6,9 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Other clusters that look like one, each in regions of its own. */
+/**
+ * Builds copies of a cluster in separate regions.
+ */
 final class Fleet {
   private Fleet() {}
 

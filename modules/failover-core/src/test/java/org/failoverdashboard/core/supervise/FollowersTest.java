@@ -17,7 +17,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
-/** {@code beta} leads on timeline 2; {@code gamma} was away when it was promoted. */
+/**
+ * Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2.
+ */
 class FollowersTest {
   private final FakeRoom room = new FakeRoom(failedOver().receivesNothing("gamma", 900));
   private final Situation situation = room.situation();
@@ -33,7 +35,7 @@ class FollowersTest {
   }
 
   @Test
-  void aStandbyThatLostThePrimaryIsPointedToIt() {
+  void repointsADisconnectedStandby() {
     tendFromTheStart();
 
     assertThat(room.records.log).containsExactly("intend to point gamma");
@@ -44,7 +46,7 @@ class FollowersTest {
   }
 
   @Test
-  void itHasAMomentToFindThePrimaryItself() {
+  void waitsBrieflyBeforeRepointing() {
     assertThat(tend()).isTrue();
     room.passes(Duration.ofMillis(300).minusNanos(1));
     tend();
@@ -60,7 +62,7 @@ class FollowersTest {
 
   /** On a busy host it may take longer to connect; a slot may be missing as well. */
   @Test
-  void oneThatIsTurnedToThePrimaryHasLonger() {
+  void waitsLongerWhenTheUpstreamIsCorrect() {
     room.servers.upstreams.put("gamma", "host=beta");
     tendFromTheStart();
     assertThat(room.servers.log).isEmpty();
@@ -72,7 +74,7 @@ class FollowersTest {
 
   /** An interrupted failover leaves it so; what it streamed by was recorded before. */
   @Test
-  void oneThatWasLeftCutStreamsByWhatWasRecorded() {
+  void usesTheStoredUpstreamForADetachedStandby() {
     room.servers.upstreams.put("gamma", "");
     room.records.lastUpstream = "host=alpha user=replicator";
 
@@ -82,7 +84,7 @@ class FollowersTest {
   }
 
   @Test
-  void oneWhoseAddressHasJustComeToServeAnotherClusterIsLeftAlone() {
+  void ignoresAnotherClustersServer() {
     room.servers.database = "another";
 
     tendFromTheStart();
@@ -93,7 +95,7 @@ class FollowersTest {
 
   /** Its server has to be made anew, and that is the {@link Rejoiner}'s. */
   @Test
-  void whoWentOnWithTheOldPrimaryIsLeftToTheRejoinCommand() {
+  void leavesADivergedStandbyToTheRejoinCommand() {
     room.seen = failedOver().receivesNothing("gamma", 1001).readOnly("alpha", 1001, 1);
 
     tendFromTheStart();
@@ -104,7 +106,7 @@ class FollowersTest {
 
   /** It was away, or passed over, and had more than the one that was promoted. */
   @Test
-  void whoMayHoldTheOnlyCopyOfRowsIsToldToPeople() {
+  void reportsAStandbyThatMayHoldUniqueRows() {
     room.seen = failedOver().receivesNothing("gamma", 1001);
     room.servers.upstreams.put("gamma", "host=alpha,beta,gamma");
 
@@ -119,7 +121,7 @@ class FollowersTest {
   }
 
   @Test
-  void whoCannotFollowIsNotTouchedAndPeopleAreToldOnceWhatToDoWhere() {
+  void reportsManualStepsOnceWhenRepointingIsUnsafe() {
     room.seen = failedOver().receivesNothing("gamma", 900, 3);
 
     tendFromTheStart();
@@ -133,7 +135,7 @@ class FollowersTest {
 
   /** Alpha may refuse it, or lack the WAL that it needs. */
   @Test
-  void aCascadeThatWasLeftBehindHasItsTimeToConnectAndIsPointedToThePrimaryThen() {
+  void repointsAStrandedCascadeAfterAGracePeriod() {
     room.seen = failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 900);
 
     tendFromTheStart();
@@ -147,7 +149,7 @@ class FollowersTest {
 
   /** People made it one, and something else keeps it. */
   @Test
-  void aCascadeOnThePrimarysTimelineIsLeftAlone() {
+  void keepsACascadeOnTheCurrentTimeline() {
     room.seen = failedOver().streams("alpha", 2000, 2, "beta").receivesNothing("gamma", 2000, 2);
 
     tendFromTheStart();
@@ -160,7 +162,7 @@ class FollowersTest {
 
   /** It followed alpha, was away when beta was promoted, and is fed by alpha again. */
   @Test
-  void whoFollowsAnOldPrimaryThatIsAStandbyIsPointedToTheNewOne() {
+  void repointsAStandbyThatFollowsTheFormerPrimary() {
     room.seen = cascading();
     room.records.away.add(room.seen.node("gamma").id());
 
@@ -175,7 +177,7 @@ class FollowersTest {
 
   /** The intent is recorded by then, and says no more that it was away. */
   @Test
-  void whatFailsWithACascadeIsTriedAgain() {
+  void retriesAFailedCascadeRepoint() {
     room.seen = cascading();
     room.records.away.add(room.seen.node("gamma").id());
     room.servers.failing.add("follow gamma");
@@ -190,7 +192,7 @@ class FollowersTest {
   }
 
   @Test
-  void aCascadeThatPeopleMadeIsAskedAboutOnceATerm() {
+  void checksAnIntentionalCascadeOncePerTerm() {
     room.seen = cascading();
     assertThat(tend()).isTrue();
     room.passes(Duration.ofSeconds(2));
@@ -208,7 +210,7 @@ class FollowersTest {
 
   /** People turned gamma to beta themselves, which only its stream tells. */
   @Test
-  void whoeverFollowedTheNewPrimarySinceMayBecomeACascade() {
+  void keepsACascadeCreatedAfterFollowingTheNewPrimary() {
     NodeId gamma = room.seen.node("gamma").id();
     room.records.away.add(gamma);
     room.seen = failedOver().streams("alpha", 2000, 2, "beta").streams("gamma", 2000, 2, "beta");
@@ -232,7 +234,7 @@ class FollowersTest {
   }
 
   @Test
-  void whoIsWorkedOnIsLeftAlone() {
+  void skipsANodeThatIsBeingRebuilt() {
     situation.workBegins(room.seen.cluster().id(), room.seen.node("gamma").id());
 
     tendFromTheStart();
@@ -241,7 +243,7 @@ class FollowersTest {
   }
 
   @Test
-  void whoDoesNotLeadDoesNothingNorDoesWhoseRecordFails() {
+  void doesNotRepointWithoutLeadershipOrAnIntent() {
     room.records.own = 2;
     tendFromTheStart();
     room.records.own = 1;
@@ -254,7 +256,7 @@ class FollowersTest {
 
   /** The intent was recorded under the lease, which may be another's by now. */
   @Test
-  void nothingIsDoneByAnIntentThatTookTooLong() {
+  void doesNotRepointWithAStaleIntent() {
     room.records.afterRecord = () -> room.passes(room.means().patience().intent());
 
     tendFromTheStart();
@@ -263,7 +265,7 @@ class FollowersTest {
   }
 
   @Test
-  void whatFailsIsToldOnceAndTriedAgainEverLater() {
+  void reportsAFailureOnceAndBacksOff() {
     room.servers.failing.add("follow gamma");
     tendFromTheStart();
     for (int seconds : new int[] {5, 10, 20}) {
@@ -278,7 +280,7 @@ class FollowersTest {
   }
 
   @Test
-  void whatFailedIsNotTriedAgainWithinFiveSeconds() {
+  void waitsFiveSecondsBeforeRetrying() {
     room.servers.failing.add("follow gamma");
     tendFromTheStart();
 
@@ -290,7 +292,7 @@ class FollowersTest {
 
   /** Its log says nothing until it has replayed that. */
   @Test
-  void whatHoldsUpTheReplayOfOneThatDoesNotFollowIsTold() {
+  void reportsWhatDelaysReplay() {
     room.seen =
         new TestCluster()
             .published("beta")
@@ -307,14 +309,14 @@ class FollowersTest {
   }
 
   @Test
-  void whoDoesNotLeadNeedNotLookAgainForALostStandby() {
+  void nonLeaderSchedulesNoRecheck() {
     room.records.own = 2;
 
     assertThat(tend()).isFalse();
   }
 
   @Test
-  void theOnlyStandbyCannotHaveStayedWithAnother() {
+  void skipsTheCascadeCheckForASingleStandby() {
     room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
 
     tend();
@@ -323,7 +325,7 @@ class FollowersTest {
   }
 
   @Test
-  void whatIsUnderWayIsNotBegunAgainUntilItWasStopped() throws InterruptedException {
+  void doesNotRestartARunningRepoint() throws InterruptedException {
     Unending work = new Unending();
     Followers slow =
         new Followers(
@@ -369,7 +371,7 @@ class FollowersTest {
   }
 
   @Test
-  void standbysThatWereLeftCutAreReattachedOnlyOnceAllHaveTheirUpstream() {
+  void reattachSucceedsOnlyWhenAllStandbysHaveAnUpstream() {
     ClusterObservations cut = TestCluster.leftCut().cut("gamma", 1000).observations();
     room.records.changed = true;
     assertThat(followers.reattach(cut, room.records.own)).as("unrecorded").isFalse();

@@ -14,7 +14,7 @@ class NodeKnowledgeTest {
   private final Node beta = room.seen.node("beta");
 
   @Test
-  void whoRefusesIsGoneAndWhoIsSilentIsNot() {
+  void refusingNodeIsDownButUnresponsiveNodeIsNot() {
     assertThat(knowledge.gone(beta)).isFalse();
 
     room.seen.fails("beta", FailureKind.TIMED_OUT);
@@ -25,21 +25,21 @@ class NodeKnowledgeTest {
   }
 
   @Test
-  void theTimelineOfAStandbyIsKnownAfterItIsGone() {
+  void remembersTheTimelineOfAFailedStandby() {
     room.seen.streams("beta", 1200, 3, "alpha").refuses("beta");
 
     assertThat(knowledge.timeline(beta)).isEqualTo(3);
   }
 
   @Test
-  void aStandbyMustHoldWhatItsPrimaryHeardOfIt() {
+  void minimumPositionIncludesThePrimarysReport() {
     room.seen.sends("alpha", 1, "beta", "quorum");
 
     assertThat(knowledge.heldBefore(beta)).isEqualTo(new Lsn(1000));
   }
 
   @Test
-  void ofAClusterThatIsNotWatchedNothingIsKnown() {
+  void returnsDefaultsForAnUnmonitoredCluster() {
     room.seen.refuses("beta");
     room.blind = true;
 

@@ -51,7 +51,7 @@ class PromotedNodeTest {
 
   @ParameterizedTest(name = "{0}: {2}")
   @MethodSource("sights")
-  void isJudgedAsAPrimaryWould(String what, TestCluster cluster, Kind expected) {
+  void diagnosesAPromotedNodeLikeAPrimary(String what, TestCluster cluster, Kind expected) {
     FakeRoom room = new FakeRoom(cluster);
 
     ClusterObserved seen = PromotedNode.seen(room, room.observed(), cluster.node("beta").id());

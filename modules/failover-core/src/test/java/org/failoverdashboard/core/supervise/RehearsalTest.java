@@ -12,13 +12,13 @@ class RehearsalTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
 
   @Test
-  void goesThroughAWholeFailover() throws InterruptedException {
+  void completesAFailover() throws InterruptedException {
     assertThat(Rehearsal.of(room.seen.electorate(), room, room))
         .isInstanceOf(FailoverEnd.Completed.class);
   }
 
   @Test
-  void goesThroughAWholeSwitchover() throws InterruptedException {
+  void completesASwitchover() throws InterruptedException {
     Electorate electorate = room.seen.electorate();
     Node target = electorate.standbys().getLast();
 
@@ -27,7 +27,7 @@ class RehearsalTest {
   }
 
   @Test
-  void touchesNeitherServersNorRecordsAndTellsNobody() throws InterruptedException {
+  void hasNoSideEffects() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
 
     supervisor.rehearse();
@@ -39,7 +39,7 @@ class RehearsalTest {
   }
 
   @Test
-  void whereNoPrimaryIsKnownNothingIsRehearsed() throws InterruptedException {
+  void skipsAClusterWithoutAPrimary() throws InterruptedException {
     room.seen.published(null);
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.rehearse();

@@ -20,8 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What has to be seen for a failover to go on or to end. An earlier leader has cut both standbys
- * and meant to promote beta; every look is fresh.
+ * Tests the evidence needed to resume a failover that detached both standbys and chose beta.
  */
 class ResumptionEvidenceTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy().cut("beta", 1000));
@@ -42,7 +41,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @CsvSource({"beta, alpha, true", "beta, beta, false", "gamma, alpha, false", ", alpha, false"})
-  void itGivesWayOnlyToAnOrderThatNamesAnotherThanTheChosenOneThatIsGone(
+  void yieldsToAnAdoptionOnlyWhenTheChosenNodeIsDown(
       @Nullable String chosen, String named, boolean ends) throws InterruptedException {
     room.seen.refusesForLong("beta");
     promoting(chosen);
@@ -54,7 +53,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void theChosenOneIsGoneOnceItWasSilentForTheLimit() throws InterruptedException {
+  void chosenNodeIsDownAfterTheSilenceLimit() throws InterruptedException {
     room.seen.refusesFor("beta", Duration.ofMillis(500));
 
     room.nanos = TestCluster.NOW - 1;
@@ -64,7 +63,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void itDoesNotGiveWayWhileItsProgressCannotBeRead() throws InterruptedException {
+  void doesNotYieldWhenProgressIsUnreadable() throws InterruptedException {
     room.seen.refusesForLong("beta");
     room.records.down.add("progress");
 
@@ -75,7 +74,7 @@ class ResumptionEvidenceTest {
 
   /** The records may have been read before it ended. */
   @Test
-  void whatWasLeftToOthersIsNotTakenUpAgain() throws InterruptedException {
+  void doesNotResumeAfterYieldingToAnotherManager() throws InterruptedException {
     resumption.leave(room.claim());
 
     assertThat(room.records.log).containsExactly("abandoned");
@@ -85,7 +84,7 @@ class ResumptionEvidenceTest {
   /** A switchover asks its primary and its target itself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void onlyASwitchoverFinishesItsPromotionBeforeEachNodeWasLookedAt(boolean planned)
+  void onlyASwitchoverPromotesBeforeAllNodesAreProbed(boolean planned)
       throws InterruptedException {
     room.seen = new TestCluster().readOnly("alpha", 1000, 1).cut("beta", 1000);
 
@@ -96,7 +95,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anOldPrimaryThatJustFellSilentIsWaitedForUnlessAnOrderAsksForNoProof(boolean ordered)
+  void waitsForAnUnresponsivePrimaryUnlessOverridden(boolean ordered)
       throws InterruptedException {
     room.seen.fails("alpha", FailureKind.TIMED_OUT);
     if (ordered) {
@@ -110,7 +109,7 @@ class ResumptionEvidenceTest {
 
   /** The last try gave it its writers back after it was last seen. */
   @Test
-  void anOldPrimaryThatWasSeenFencedIsAskedAgainBeforeAnybodyIsPromoted()
+  void reprobesAFencedPrimaryBeforePromoting()
       throws InterruptedException {
     room.seen.synchronous(WaitForNobody.insteadOf("", 7)).readOnly("alpha", 1000, 1);
     room.onLook = () -> room.seen = TestCluster.healthy().cut("beta", 1000);
@@ -123,7 +122,7 @@ class ResumptionEvidenceTest {
 
   /** That beta has an upstream was seen before it was cut, maybe. */
   @Test
-  void whileTheChosenOneDoesNotAnswerAnewNothingIsDecided() throws InterruptedException {
+  void waitsForAFreshProbeOfTheChosenNode() throws InterruptedException {
     room.seen = TestCluster.dead();
     room.nanos = TestCluster.NOW;
 
@@ -134,7 +133,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whereTheChosenOneHasAnUpstreamOnlyAnOldPrimaryThatAnswersGetsItsWritersBack(boolean answers)
+  void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean answers)
       throws InterruptedException {
     room.seen = answers ? TestCluster.dead().readOnly("alpha", 1000, 1) : TestCluster.dead();
     room.records.progress = new Progress(id("beta"), true, room.records.progress.upstreams());
@@ -147,7 +146,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @CsvSource({"COMMITS_STALLED, true", "HEALTHY, false"})
-  void anOrderReplacesAnOldPrimaryThatAnswersOnlyWhileItsCommitsHang(Kind kind, boolean replaced)
+  void manualFailoverReplacesARespondingPrimaryOnlyWhileStalled(Kind kind, boolean replaced)
       throws InterruptedException {
     room.seen.ordered();
     room.diagnosed = kind;
@@ -159,7 +158,7 @@ class ResumptionEvidenceTest {
 
   /** It may be a copy for another purpose. */
   @Test
-  void aWriterThatWasNoStandbyThenEndsNoPromotion() throws InterruptedException {
+  void unrelatedWriterDoesNotCancelThePromotion() throws InterruptedException {
     room.seen.refuses("alpha").joined("delta").writes("delta", 900, 2);
 
     resume(room.claim());
@@ -168,7 +167,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void whoWroteBesideTheOldPrimaryDoesNotTakeThePlaceOfAChosenOneThatIsGone()
+  void earlierSecondWriterDoesNotReplaceTheChosenNode()
       throws InterruptedException {
     room.seen
         .writes("gamma", 1100, 2)
@@ -182,7 +181,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void aSwitchoverWhoseTargetFollowsOneThatWasPromotedByHandIsOver() throws InterruptedException {
+  void switchoverEndsWhenItsTargetFollowsAManualPromotion() throws InterruptedException {
     room.seen.readOnly("alpha", 1000, 1).writes("gamma", 1100, 2).streams("beta", 1100, 2, "gamma");
 
     assertThat(resume(switchover())).as("no witness is to be asked").isTrue();
@@ -192,7 +191,7 @@ class ResumptionEvidenceTest {
 
   /** Nothing was done yet, and it may just restart the primary. */
   @Test
-  void whatWasOnlyClaimedIsLeftToAnotherProgramThatRunsOnTheStandbysByNow()
+  void unstartedFailoverYieldsToAnotherManager()
       throws InterruptedException {
     room.seen = TestCluster.dead();
     room.records.progress = Progress.NONE;
@@ -206,7 +205,7 @@ class ResumptionEvidenceTest {
 
   /** Commits waited for nobody, so that a primary that lives on could not be stopped. */
   @Test
-  void aPrimaryThatWasOnlySilentThenAndRefusesByNowIsProvedDead() throws InterruptedException {
+  void laterRefusalConfirmsAnUnresponsivePrimaryDead() throws InterruptedException {
     room.seen = TestCluster.dead("").maxLossBytes(10_000).mayLive();
     room.servers.down.add("alpha");
     promoting(null);
@@ -217,7 +216,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void afterOneThatWasCompletedWithoutWitnessesNothingHasToWait() throws InterruptedException {
+  void doesNotBackOffAfterCompletingWithoutWitnesses() throws InterruptedException {
     room.seen.cut("gamma", 1000).refusesForLong("alpha");
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     promoting(null);

@@ -27,7 +27,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An earlier leader has cut both standbys and intended nothing more. */
+/**
+ * Tests resuming a failover after the previous leader instance detached both standbys.
+ */
 class ResumptionTest {
   /** Of the default policy, with what the witnesses may take. */
   private static final Duration ASKED = Duration.ofMillis(1_500);
@@ -50,7 +52,7 @@ class ResumptionTest {
         "PRIMARY_UNREACHABLE",
         "NO_PRIMARY"
       })
-  void whereThePrimaryAnswersSomebodyItIsGivenUp(Kind kind) throws InterruptedException {
+  void abandonsWhenThePrimaryIsReachable(Kind kind) throws InterruptedException {
     room.diagnosed = kind;
 
     assertThat(resume(room.claim())).isEqualTo(Next.WHEN_WOKEN);
@@ -71,7 +73,7 @@ class ResumptionTest {
     "COMMITS_STALLED, false",
     "TWO_PRIMARIES, false"
   })
-  void whoeverOrderedItWithoutProofHasItDoneUnlessThePrimaryTakesWrites(Kind kind, boolean done)
+  void forcedFailoverContinuesUnlessThePrimaryAcceptsWrites(Kind kind, boolean done)
       throws InterruptedException {
     room.seen.ordered("not-proved");
     room.diagnosed = kind;
@@ -83,7 +85,7 @@ class ResumptionTest {
 
   /** Whoever led before saw the outage begin; a clock of its own would make it too short. */
   @Test
-  void howLongItTookIsNotToldByWhoeverTookItOver() throws InterruptedException {
+  void omitsDurationsAfterATakeover() throws InterruptedException {
     resume(room.claim());
 
     assertThat(room.toldTypes()).contains("incident.writable", "incident.streaming_again");
@@ -94,7 +96,7 @@ class ResumptionTest {
 
   /** It was judged by whoever chose the node, and is not nothing. */
   @Test
-  void whatMayBeLostIsNotToldByWhoeverFinishesThePromotion() throws InterruptedException {
+  void omitsTheLossWhenOnlyFinishingThePromotion() throws InterruptedException {
     room.seen.cut("beta", 1000);
     room.records.progress = new Progress(room.seen.node("beta").id(), false, cut().upstreams());
 
@@ -110,7 +112,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whereThePolicyFailsOverForStalledWritesTheyAreProof() throws InterruptedException {
+  void continuesOnStalledWritesIfThePolicyAllows() throws InterruptedException {
     room.seen.onWritesStalled(Response.FAIL_OVER);
     room.diagnosed = Kind.WRITES_STALLED;
 
@@ -121,7 +123,7 @@ class ResumptionTest {
 
   /** It is not lost while the witnesses are asked, and offered only once. */
   @Test
-  void whatCannotBeToldYetIsAskedAndTriedAgain() throws InterruptedException {
+  void pollsAndRetriesWhenEvidenceIsMissing() throws InterruptedException {
     room.diagnosed = Kind.UNKNOWN;
     ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
@@ -138,7 +140,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whatTheWitnessesCannotTellInTimeIsDecidedByTheQuorumOfThoseThatWereCut()
+  void usesTheDetachedQuorumWhenWitnessesTimeOut()
       throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     ClusterSupervisor supervisor = room.supervisor();
@@ -154,7 +156,7 @@ class ResumptionTest {
   }
 
   @Test
-  void eachFailoverIsAskedAboutForItsOwnTime() throws InterruptedException {
+  void eachFailoverHasItsOwnWitnessTimeout() throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.carryOn(room.claim());
@@ -169,7 +171,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whereNobodyWasCutTheWitnessesAreAskedAsLongAsItTakes() throws InterruptedException {
+  void pollsIndefinitelyWhenNoStandbyIsDetached() throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     room.records.progress = Progress.NONE;
     ClusterSupervisor supervisor = room.supervisor();
@@ -182,7 +184,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whereEveryStandbyThatAnswersWasCutNobodyIsLeftToAsk() throws InterruptedException {
+  void skipsPollingWhenAllRespondingStandbysAreDetached() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
 
@@ -194,7 +196,7 @@ class ResumptionTest {
   /** The control database kept the claim, and lost what came after it. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whereTheyWereCutWithoutARecordItEndsAndNobodyIsPromoted(boolean planned)
+  void abandonsWhenTheDetachRecordIsLost(boolean planned)
       throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
@@ -207,7 +209,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whereOneWasNotItIsAskedFirst() throws InterruptedException {
+  void pollsAnAttachedStandbyFirst() throws InterruptedException {
     room.seen =
         TestCluster.healthy().refuses("alpha").cut("beta", 1000).receivesNothing("gamma", 1000);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
@@ -218,7 +220,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whereNobodyAnswersSomebodyMayYet() throws InterruptedException {
+  void retriesWhenNoNodeResponds() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").refuses("beta").refuses("gamma");
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
 
@@ -226,7 +228,7 @@ class ResumptionTest {
   }
 
   @Test
-  void aPrimaryThatWasLostJustNowMayComeBackYet() throws InterruptedException {
+  void waitsForAPrimaryThatJustFailed() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .fails("alpha", FailureKind.TIMED_OUT)
@@ -245,7 +247,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whatIsNotKnownOfItIsToldAndAskedAgain() throws InterruptedException {
+  void reportsUnreadableProgressAndRetries() throws InterruptedException {
     room.records.down.add("progress");
     ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
@@ -262,7 +264,7 @@ class ResumptionTest {
   }
 
   @Test
-  void whileItIsCarriedOnNobodyElseOfThisObserverBeginsWithIt() throws InterruptedException {
+  void doesNotResumeTheSameFailoverTwice() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     Claim claim = room.claim();
     List<Boolean> offered = new ArrayList<>();
@@ -275,7 +277,7 @@ class ResumptionTest {
   }
 
   @Test
-  void aSwitchoverWhosePrimaryDiedGoesOnAsAFailover() throws InterruptedException {
+  void switchoverBecomesAFailoverWhenThePrimaryDies() throws InterruptedException {
     assertThat(resume(switchover())).isEqualTo(Next.WHEN_WOKEN);
 
     assertThat(room.servers.log).contains("promote beta");
@@ -292,7 +294,7 @@ class ResumptionTest {
         "NO_PRIMARY",
         "TWO_PRIMARIES"
       })
-  void aSwitchoverWhosePrimaryAnswersIsUndone(Kind kind) throws InterruptedException {
+  void switchoverRollsBackWhenThePrimaryResponds(Kind kind) throws InterruptedException {
     room.diagnosed = kind;
     room.servers.down.clear();
 
@@ -304,7 +306,7 @@ class ResumptionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PRIMARY_UNREACHABLE", "PRIMARY_REJECTING", "UNKNOWN"})
-  void aSwitchoverWhosePrimaryIsNeitherThereNorDeadWaits(Kind kind) throws InterruptedException {
+  void switchoverWaitsWhileThePrimaryIsSuspected(Kind kind) throws InterruptedException {
     room.diagnosed = kind;
     ClusterSupervisor supervisor = room.supervisor();
     Claim claim = switchover();
@@ -322,7 +324,7 @@ class ResumptionTest {
   /** Whoever led before went away in the middle, and an operator helped himself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void besideOneThatWasPromotedByHandTheOldPrimaryGetsNoWritersBack(boolean switchover)
+  void doesNotRestoreWritesAfterAManualPromotion(boolean switchover)
       throws InterruptedException {
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     room.servers.down.clear();
@@ -336,7 +338,7 @@ class ResumptionTest {
 
   /** The inventory still knows of it; that beta is well does not say that alpha is back. */
   @Test
-  void aPromotionThatWasPublishedIsFinishedThoughItsRecordIsLost() throws InterruptedException {
+  void finishesAPublishedPromotionWhoseRecordIsLost() throws InterruptedException {
     Claim claim = inTerm(room.seen.cluster().term(), room.claim());
     room.seen = TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2).published("beta");
     room.servers.down.clear();
@@ -350,7 +352,7 @@ class ResumptionTest {
 
   /** Nothing can be published in its term any more. */
   @Test
-  void oneOfAnEarlierTermEndsAndTouchesNoServer() throws InterruptedException {
+  void endsAFailoverOfAnEarlierTermWithoutChanges() throws InterruptedException {
     resume(inTerm(room.seen.cluster().term() - 1, room.claim()));
 
     assertThat(room.records.log).contains("abandoned");
@@ -364,7 +366,7 @@ class ResumptionTest {
   /** Gamma was to be promoted and is gone for good; somebody promoted beta by hand. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoeverWasPromotedByHandCountsUnlessTheOneThatWasChosenTakesWrites(boolean leads)
+  void acceptsAManualPromotionUnlessTheChosenNodeIsWritable(boolean leads)
       throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").refuses("gamma").writes("beta", 1100, 2);
     if (leads) {
@@ -379,7 +381,7 @@ class ResumptionTest {
 
   /** Nobody was at it for an hour, in which clients wrote to the old primary. */
   @Test
-  void anOldPrimaryThatTakesWritesAgainKeepsItsRole() throws InterruptedException {
+  void keepsAPrimaryThatAcceptsWritesAgain() throws InterruptedException {
     room.seen = TestCluster.healthy().cut("beta", 1000);
     room.servers.down.clear();
 
@@ -405,7 +407,7 @@ class ResumptionTest {
 
   /** It serves everybody but this program. */
   @Test
-  void anOldPrimaryThatIsFullKeepsItsRoleToo() throws InterruptedException {
+  void keepsAPrimaryAtItsConnectionLimit() throws InterruptedException {
     room.seen =
         TestCluster.healthy().cut("beta", 1000).fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     room.diagnosed = Kind.PRIMARY_REJECTING;
@@ -418,7 +420,7 @@ class ResumptionTest {
 
   /** Its sessions wait for a standby, or may not write: nobody is served there. */
   @Test
-  void anOldPrimaryThatIsFencedAndFullHoldsNobodyBack() throws InterruptedException {
+  void fencedPrimaryAtItsConnectionLimitDoesNotStopPromotion() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .synchronous(WaitForNobody.insteadOf("", 7))
@@ -433,7 +435,7 @@ class ResumptionTest {
 
   /** One answer that is late proves nothing to an observer that was just started. */
   @Test
-  void nobodyIsPromotedBeforeTheOldPrimaryWasSilentForLong() throws InterruptedException {
+  void doesNotPromoteBeforeTheSilenceLimit() throws InterruptedException {
     room.seen = TestCluster.healthy().cut("beta", 1000).fails("alpha", FailureKind.TIMED_OUT);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
 
@@ -451,7 +453,7 @@ class ResumptionTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"TOO_MANY_CONNECTIONS", "TIMED_OUT", "REFUSED"})
-  void whoeverIsHeldBackAndFallsSilentTakesNobodyHisWriters(@Nullable FailureKind old)
+  void doesNotFenceThePrimaryForAnUnresponsiveHeldBackNode(@Nullable FailureKind old)
       throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("beta");
     if (old != null) {
@@ -471,7 +473,7 @@ class ResumptionTest {
   /** It took no writes, and the old primary may have taken some since. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoeverWasHeldBackIsNotPromotedOnceItIsGoneOrFenced(boolean gone)
+  void doesNotPromoteAHeldBackNodeThatIsDownOrFenced(boolean gone)
       throws InterruptedException {
     room.seen =
         gone
@@ -491,7 +493,7 @@ class ResumptionTest {
 
   /** Its promotion was under way: it left recovery behind its fence. */
   @Test
-  void whoeverLeftRecoveryFencedStaysSoBesideAnOldPrimaryThatTakesWrites()
+  void promotedNodeStaysFencedWhileTheFormerPrimaryIsWritable()
       throws InterruptedException {
     room.seen =
         TestCluster.healthy().synchronous(WaitForNobody.insteadOf("", 7)).readOnly("beta", 1000, 2);
@@ -506,7 +508,7 @@ class ResumptionTest {
   /** A silent one may have been promoted, and writes that hang are what it was begun for. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void anOldPrimaryGivesWayToOneThatMayHaveTakenWritesAndWhereItsOwnHang(boolean silent)
+  void replacesThePrimaryIfItStallsOrTheChosenNodeMayHaveWrites(boolean silent)
       throws InterruptedException {
     room.seen = TestCluster.healthy().cut("beta", 1000).onWritesStalled(Response.FAIL_OVER);
     if (silent) {
@@ -523,7 +525,7 @@ class ResumptionTest {
 
   /** Its disk was full, so that it could not be fenced either. */
   @Test
-  void whoseWritesHangIsReplacedWhereThatWasOrdered() throws InterruptedException {
+  void replacesAStalledPrimaryOnRequest() throws InterruptedException {
     room.seen = TestCluster.healthy().cut("beta", 1000).ordered();
     room.diagnosed = Kind.WRITES_STALLED;
     room.servers.down.clear();
@@ -536,7 +538,7 @@ class ResumptionTest {
   /** Beta was to be promoted; people promoted gamma, and beta follows it or was left as it was. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoeverWasPromotedByHandInsteadOfOneStillInRecoveryCounts(boolean followed)
+  void acceptsAManualPromotionWhileTheChosenNodeIsInRecovery(boolean followed)
       throws InterruptedException {
     room.seen = new TestCluster().refuses("alpha").writes("gamma", 1100, 2);
     room.seen =
@@ -552,7 +554,7 @@ class ResumptionTest {
 
   /** Gamma was to be promoted in a switchover, and follows beta by now. */
   @Test
-  void besideOneThatTheTargetFollowsTheOldPrimaryGetsNoWritersBack() throws InterruptedException {
+  void doesNotRestoreWritesWhenTheTargetFollowsAnotherPrimary() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .readOnly("alpha", 1000, 1)
@@ -568,7 +570,7 @@ class ResumptionTest {
 
   /** With it nobody promotes it any more, and the old primary is still dead. */
   @Test
-  void whereTheChosenOneWasGivenAnUpstreamAllIsDecidedAnew() throws InterruptedException {
+  void decidesAgainWhenTheChosenNodeHasAnUpstream() throws InterruptedException {
     room.seen = TestCluster.dead();
 
     resumePromotionOf("beta");
@@ -579,7 +581,7 @@ class ResumptionTest {
 
   /** It was seen streaming before it was cut. */
   @Test
-  void whatWasSeenBeforeTheCutEndsNoPromotion() throws InterruptedException {
+  void probesFromBeforeTheDetachDoNotCancelThePromotion() throws InterruptedException {
     room.seen = TestCluster.dead();
     room.onLook = () -> room.seen.cut("beta", 1000);
 
@@ -603,7 +605,7 @@ class ResumptionTest {
 
   /** Otherwise nobody could publish the one that was promoted. */
   @Test
-  void thatWaitsForNoStandbyThatIsAway() throws InterruptedException {
+  void doesNotWaitForAnUnavailableStandby() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").writes("beta", 1100, 2);
     room.servers.down.add("gamma");
 
@@ -614,7 +616,7 @@ class ResumptionTest {
 
   /** One that took writes beside the primary is a copy for another purpose. */
   @Test
-  void aRestoredCopyIsNobodysPromotion() throws InterruptedException {
+  void restoredBackupIsNotAManualPromotion() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .restarted("beta")
@@ -630,7 +632,7 @@ class ResumptionTest {
 
   /** The only observer was started anew: it never saw alpha, nor who streamed from it. */
   @Test
-  void whoeverBeganKnewWhichStandbysStreamedFromThePrimary() throws InterruptedException {
+  void usesTheRecordedStandbysAsWitnesses() throws InterruptedException {
     room.seen = new TestCluster().refuses("alpha").receivesNothing("beta", 1000);
     room.seen.receivesNothing("gamma", 1000);
     room.records.progress = Progress.NONE;
@@ -647,7 +649,7 @@ class ResumptionTest {
 
   /** One that is silent may have been promoted by hand. */
   @Test
-  void nothingIsGivenBackBeforeEachNodeWasLookedAt() throws InterruptedException {
+  void doesNotRollBackBeforeAllNodesAreProbed() throws InterruptedException {
     room.seen = new TestCluster().readOnly("alpha", 1000, 1).receivesNothing("gamma", 1000);
     room.servers.down.clear();
 
@@ -662,7 +664,7 @@ class ResumptionTest {
   /** The control database recorded the promotion, and went away before it said so. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aPromotionThatNeverCameIsUndoneOnceTheTargetStreamsOrThePrimaryWrites(boolean streams)
+  void rollsBackAnUnexecutedPromotionOnFreshEvidence(boolean streams)
       throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.seen = streams ? room.seen.readOnly("alpha", 1000, 1) : room.seen.cut("gamma", 1000);
@@ -684,7 +686,7 @@ class ResumptionTest {
    * back.
    */
   @Test
-  void aPrimaryThatHasItsWritersBackIsNotFencedForATargetThatIsAway() throws InterruptedException {
+  void doesNotFenceAReleasedPrimaryForAnUnavailableTarget() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("gamma");
     room.servers.down.clear();
     room.servers.down.add("gamma");
@@ -700,7 +702,7 @@ class ResumptionTest {
 
   /** The last looks are from before the switchover: the target may have been promoted since. */
   @Test
-  void whatWasSeenLongAgoUndoesNoPromotion() throws InterruptedException {
+  void staleProbesDoNotRollBackAPromotion() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.servers.down.clear();
     room.records.progress = new Progress(room.seen.node("gamma").id(), false, cut().upstreams());
@@ -712,7 +714,7 @@ class ResumptionTest {
 
   /** The region of the primary was lost together with the observer that led. */
   @Test
-  void aSwitchoverThatCutAllWitnessesGivesThemTheirUpstreamBack() throws InterruptedException {
+  void reattachesWitnessesThatASwitchoverDetached() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
 
@@ -724,7 +726,7 @@ class ResumptionTest {
 
   /** Beta is a standby: the order is refused, and the failover goes on. */
   @Test
-  void anOrderThatIsRefusedEndsNoFailover() throws InterruptedException {
+  void refusedAdoptionDoesNotEndTheFailover() throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").refusesForLong("gamma");
     room.records.progress = new Progress(room.seen.node("gamma").id(), true, cut().upstreams());
     ClusterSupervisor supervisor = room.supervisor();
@@ -749,7 +751,7 @@ class ResumptionTest {
 
   /** Gamma took over in a switchover, and its host is gone for good. */
   @Test
-  void anOrderThatNamesThePrimaryEndsAFailoverWhosePromotedNodeIsGone()
+  void adoptionEndsAFailoverWhosePromotedNodeIsDown()
       throws InterruptedException {
     room.seen =
         TestCluster.healthy()
@@ -777,7 +779,7 @@ class ResumptionTest {
   /** An order to fail over, whatever the storm. */
   @ParameterizedTest
   @CsvSource({"true, completed", "false, abandoned"})
-  void whatAnOrderLiftsDoesNotStandInItsWay(boolean lifted, String ending)
+  void overriddenGuardsDoNotBlockResumption(boolean lifted, String ending)
       throws InterruptedException {
     if (lifted) {
       room.seen.ordered("storm-brake");

@@ -11,12 +11,12 @@ class RetryTimerTest {
   private final RetryTimer retry = new RetryTimer(room);
 
   @Test
-  void nothingIsTooSoonBeforeSomethingFailed() {
+  void allowsTheFirstAttemptAtOnce() {
     assertThat(retry.tooSoon()).isFalse();
   }
 
   @Test
-  void eachTryIsLaterThanTheLastUpToFiveSeconds() {
+  void doublesTheDelayUpToFiveSeconds() {
     for (int seconds : new int[] {1, 2, 4, 5, 5}) {
       retry.backOff();
       assertLasts(Duration.ofSeconds(seconds));
@@ -24,7 +24,7 @@ class RetryTimerTest {
   }
 
   @Test
-  void whatWasUndoneWaitsLongestAndWhateverFollowsAsWell() {
+  void keepsTheMaximumDelayAfterARollback() {
     retry.backOffToMax();
     assertLasts(Duration.ofSeconds(5));
 
@@ -33,7 +33,7 @@ class RetryTimerTest {
   }
 
   @Test
-  void aSuccessEndsItAndTheNextFailureBeginsAnew() {
+  void resetRestoresTheInitialDelay() {
     retry.backOff();
     retry.backOff();
 

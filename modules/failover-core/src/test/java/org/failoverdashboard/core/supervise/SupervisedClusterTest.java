@@ -18,13 +18,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is told of a cluster's incident, and when. */
+/**
+ * Tests which incident events are emitted, and when.
+ */
 class SupervisedClusterTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
 
   @Test
-  void anIncidentNamesThePrimaryAndItsRegion() throws InterruptedException {
+  void incidentNamesThePrimaryAndItsRegion() throws InterruptedException {
     room.seen.fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
 
     supervisor.consider();
@@ -35,7 +37,7 @@ class SupervisedClusterTest {
   }
 
   @Test
-  void aStallIsAsOldAsTheWaitOfItsCommits() throws InterruptedException {
+  void stallStartsWhenCommitsBeganToWait() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     long waiting =
         requireNonNull(
@@ -48,7 +50,7 @@ class SupervisedClusterTest {
   }
 
   @Test
-  void aStallIsToldAsOneAlsoWhileNobodyLeads() throws InterruptedException {
+  void recordsAStallWithoutALeader() throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     controlDatabaseIsAway();
 
@@ -59,7 +61,7 @@ class SupervisedClusterTest {
 
   @ParameterizedTest
   @CsvSource({"HEALTHY, the primary accepts writes again", "FOLLOWING, as the test says"})
-  void itsEndSaysThatThePrimaryWritesUnlessThereNeedBeNone(Kind kind, String reason)
+  void recoveryReasonMatchesTheDiagnosis(Kind kind, String reason)
       throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     supervisor.consider();
@@ -72,7 +74,7 @@ class SupervisedClusterTest {
 
   /** Until then a failover may be about to begin. */
   @Test
-  void whatBlocksItIsToldAnewOnceThePrimaryIsLostForTheSilenceLimit() throws InterruptedException {
+  void updatesTheBlockingReasonAfterTheSilenceLimit() throws InterruptedException {
     room.seen = TestCluster.dead().paused();
     long lost =
         room.observed().observations().primary().orElseThrow().unusableSince().orElseThrow();
@@ -90,7 +92,7 @@ class SupervisedClusterTest {
 
   /** Nobody else could end it, were this observer gone. */
   @Test
-  void oneThatNoRecordKnowsIsRecordedBeforeAnothersFailoverIsCarriedOn()
+  void storesALocalIncidentBeforeResumingAFailover()
       throws InterruptedException {
     room.seen = TestCluster.dead();
     controlDatabaseIsAway();
@@ -108,7 +110,7 @@ class SupervisedClusterTest {
 
   @ParameterizedTest
   @CsvSource({"true, gamma does not do it", "false, went away in its middle"})
-  void aSwitchoverThatIsUndoneAtASecondTryKeepsItsReasonAndLendsItToNoOther(
+  void retriedRollbackKeepsOnlyItsOwnReason(
       boolean same, String reason) throws InterruptedException {
     room.servers.down.clear();
     room.servers.failing.addAll(List.of("catch up gamma", "release alpha"));
@@ -125,7 +127,7 @@ class SupervisedClusterTest {
   }
 
   @Test
-  void aSwitchoverWhoseTargetLeftTheInventoryIsUndone() throws InterruptedException {
+  void rollsBackWhenTheTargetWasRemoved() throws InterruptedException {
     NodeId gamma = room.seen.node("gamma").id();
     room.seen = new TestCluster().without("gamma").writes("alpha", 1000).streams("beta", 1000);
     room.servers.down.clear();

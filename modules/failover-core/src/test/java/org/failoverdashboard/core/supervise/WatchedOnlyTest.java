@@ -20,7 +20,9 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/** Somebody else acts on the servers, which this observer finds out before it touches one. */
+/**
+ * Tests a monitor-only cluster, whose servers another manager controls.
+ */
 class WatchedOnlyTest implements Preflight {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private Readiness lately = Readiness.CLEAR;
@@ -55,7 +57,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void aDeadPrimaryIsNotReplaced() throws InterruptedException {
+  void doesNotFailOver() throws InterruptedException {
     room.seen = TestCluster.dead();
 
     supervisor().consider();
@@ -66,7 +68,7 @@ class WatchedOnlyTest implements Preflight {
 
   /** What was found before may be a minute old: the standbys tell as soon as they are asked. */
   @Test
-  void whoeverCameSinceTheLastLookIsNotDisturbedMoreThanOnce() throws InterruptedException {
+  void stopsAfterDetectingANewManager() throws InterruptedException {
     room.seen = TestCluster.dead();
     room.servers.manager = "Patroni";
     before = Readiness.CLEAR;
@@ -82,7 +84,7 @@ class WatchedOnlyTest implements Preflight {
 
   /** Whoever began lost its control database for long, and another installation took over. */
   @Test
-  void aFailoverThatWasBegunBeforeEndsWithoutAStep() throws InterruptedException {
+  void endsAnEarlierFailoverWithoutChanges() throws InterruptedException {
     room.records.progress = new Progress(room.seen.node("beta").id(), true, Map.of());
     ClusterSupervisor supervisor = supervisor();
     supervisor.carryOn(room.claim());
@@ -94,7 +96,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void standbysThatWereLeftCutStaySo() throws InterruptedException {
+  void doesNotReattachStandbys() throws InterruptedException {
     room.seen = TestCluster.healthy().refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
 
     supervisor().consider();
@@ -103,7 +105,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void monitoringIsToldToChangeNothingThereEither() throws InterruptedException {
+  void makesMonitoringReadOnly() throws InterruptedException {
     supervisor().consider();
     assertThat(room.leftAlone).isFalse();
 
@@ -114,7 +116,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void anOldPrimaryIsNotFenced() throws InterruptedException {
+  void doesNotFenceAFormerPrimary() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("beta", 1100, 2).published("beta");
 
     supervisor().consider();
@@ -124,7 +126,7 @@ class WatchedOnlyTest implements Preflight {
 
   /** As Patroni promotes one that lacks a little; a person has to settle it where nobody does. */
   @Test
-  void whoeverOthersPromotedIsPublishedThoughItLacksSomething() throws InterruptedException {
+  void publishesAnExternalPromotionDespiteDataLoss() throws InterruptedException {
     room.seen =
         new TestCluster()
             .without("gamma")
@@ -145,7 +147,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void whoeverIsNamedThePrimaryIsPublishedAndNobodyIsFenced() throws InterruptedException {
+  void adoptsWithoutFencing() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
     ClusterSupervisor supervisor = supervisor();
     supervisor.carryOut(room.order(PlacedOrder.Kind.ADOPT, "gamma", "it is"));
@@ -157,7 +159,7 @@ class WatchedOnlyTest implements Preflight {
   }
 
   @Test
-  void anOldPrimaryIsNotMadeAStandby() throws LedgerException {
+  void doesNotRejoinAFormerPrimary() throws LedgerException {
     room.seen =
         TestCluster.healthy().writes("beta", 1100, 2).readOnly("alpha", 1000, 1).published("beta");
     room.leftOver(new UUID(0, 8), room.seen.node("alpha").id(), false, false);

@@ -22,7 +22,7 @@ class DueTest {
     "OVER,  no room,         , 0, false, its window is over: no room",
     "OVER,  no room, ann left, 0, false, its window is over: ann left",
   })
-  void itIsOrderedInItsWindowAsSoonAsItCanBeAndCalledOffAtItsEnd(
+  void submitsWithinTheWindowAndCancelsAfterIt(
       Window window,
       @Nullable String obstacle,
       @Nullable String barred,

@@ -34,7 +34,7 @@ class HomecomingTest {
   private long wellFor = LONG;
 
   @Test
-  void itIsSetForTheNextNight() {
+  void schedulesForTheNextWindow() {
     Homecoming found = at(EVENING).orElseThrow();
 
     assertThat(found.request().target()).isEqualTo("home");
@@ -48,7 +48,7 @@ class HomecomingTest {
   }
 
   @Test
-  void withinTheHoursItIsForTheRestOfThemAndStillThatNights() {
+  void usesTheRestOfAnOpenWindowWithTheSameKey() {
     Homecoming found = at(Instant.parse("2026-12-22T03:00:00Z")).orElseThrow();
 
     assertThat(Homecoming.wants(cluster(), found.request().target())).isTrue();
@@ -61,21 +61,21 @@ class HomecomingTest {
   }
 
   @Test
-  void aRegionThatHasJustComeBackIsNoHomeYet() {
+  void skipsARecentlyRecoveredRegion() {
     wellFor = Duration.ofMinutes(9).toNanos();
 
     assertThat(at(EVENING)).isEmpty();
   }
 
   @Test
-  void theNextBestIsTakenWhereTheBestRegionIsClosed() {
+  void usesTheNextRegionWhenThePreferredOneIsClosed() {
     closed = Set.of("eu");
 
     assertThat(at(EVENING).orElseThrow().request().target()).isEqualTo("near");
   }
 
   @Test
-  void whoeverIsAtHomeOrHasNoneStays() {
+  void schedulesNothingWithoutABetterRegion() {
     primary = home;
     assertThat(at(EVENING)).isEmpty();
 

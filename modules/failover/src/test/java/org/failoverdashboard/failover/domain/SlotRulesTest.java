@@ -43,7 +43,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void everyServerThatMayLeadHoldsASlotForEveryOtherThatStreams() {
+  void createsSlotsOnEveryPromotableServer() {
     assertThat(tasks())
         .containsExactlyInAnyOrder(
             new Create(alpha, "beta", beta),
@@ -53,14 +53,14 @@ class SlotRulesTest {
   }
 
   @Test
-  void whatIsThereAndUsedIsLeftAlone() {
+  void keepsActiveSlots() {
     complete();
 
     assertThat(tasks()).isEmpty();
   }
 
   @Test
-  void onAStandbyASlotGoesOnWithItsOwnerAndNeverPastWhatTheStandbyReplayed() {
+  void advancesAStandbysSlotUpToItsReplayPosition() {
     complete();
     holds("beta", new Slot("gamma", false, new Lsn(40), 60, false, false));
     holds("gamma", new Slot("beta", false, new Lsn(40), 60, false, false));
@@ -72,7 +72,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void aSlotOfThePrimaryIsMovedByNobodyButWhoStreamsByIt() {
+  void doesNotAdvanceADirectStandbysSlotOnThePrimary() {
     complete();
     holds(
         "alpha",
@@ -84,7 +84,7 @@ class SlotRulesTest {
 
   /** Gamma streams from beta. */
   @Test
-  void onThePrimaryTheSlotOfACascadeGoesOnWithItsOwner() {
+  void advancesACascadesSlotOnThePrimary() {
     cascade();
     holds(
         "alpha",
@@ -100,7 +100,7 @@ class SlotRulesTest {
 
   /** It keeps rows that gamma asks for by the other slot. */
   @Test
-  void onThePrimaryTheSlotOfACascadeHoldsNoRows() {
+  void clearsTheXminOfACascadesSlotOnThePrimary() {
     cascade();
     holds(
         "alpha",
@@ -111,7 +111,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void nobodyNeedsANewCopyWhoStreamsFromAnotherServer() {
+  void ownerStreamingElsewhereNeedsNoBaseBackup() {
     cascade();
     silent.add("gamma");
     holds(
@@ -123,7 +123,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void nobodyElsesSlotIsDroppedHoweverMuchItKeeps() {
+  void neverDropsAnUnknownSlot() {
     complete();
     holds(
         "alpha",
@@ -139,7 +139,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void aSlotByWhichSomebodyStreamsIsNeverDropped() {
+  void neverDropsAnActiveSlot() {
     complete();
     holds(
         "alpha",
@@ -150,7 +150,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void theSlotOfADeadNodeIsToldOfFirstAndDroppedAtTheLimit() {
+  void warnsThenDropsADeadNodesSlotAtTheLimit() {
     complete();
     silent.add("gamma");
     holds(
@@ -180,7 +180,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void aNodeThatDoesNotAnswerGetsNoNewSlot() {
+  void createsNoSlotForAnUnresponsiveNode() {
     complete();
     silent.add("gamma");
     slots.clear();
@@ -189,7 +189,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void anOldPrimaryThatRejoinedHoldsNothingForItself() {
+  void dropsARejoinedNodesOwnSlot() {
     complete();
     holds(
         "beta",
@@ -201,7 +201,7 @@ class SlotRulesTest {
 
   /** Its logical subscribers would get nothing any more. */
   @Test
-  void aSlotForItselfGoesOnWhereSubscribersWaitForIt() {
+  void advancesItsOwnSlotWhenSubscribersWaitForIt() {
     complete();
     known.put(alpha.id(), "alpha");
     awaited = Set.of("alpha", "beta", "gamma");
@@ -215,7 +215,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void whoIsNeverPromotedHoldsNoSlotAndWhoIsMaintainedIsNotTouched() {
+  void skipsNonPromotableAndMaintenanceNodes() {
     complete();
     gamma = node("gamma", 3, Promotion.NEVER, false);
     assertThat(tasks()).containsExactly(new Drop(gamma, "beta", "gamma will not be the primary"));
@@ -226,7 +226,7 @@ class SlotRulesTest {
 
   /** It finds its WAL there when its link is back. */
   @Test
-  void aRelayThatIsNeverPromotedKeepsTheSlotOfWhoStreamsFromNobodyElse() {
+  void relayKeepsTheSlotOfItsDownstream() {
     cascade();
     beta = node("beta", 2, Promotion.NEVER, false);
     holds("beta", new Slot("gamma", false, new Lsn(75), 0, false, false));
@@ -246,7 +246,7 @@ class SlotRulesTest {
 
   /** A new one would begin where beta restarts from, and gamma finds less there than it needs. */
   @Test
-  void whoeverStreamsFromAStandbyFindsItsSlotWhenItComesBack() {
+  void keepsTheSlotOfADisconnectedCascade() {
     cascade();
     holds("beta", new Slot("gamma", false, new Lsn(75), 0, false, true));
     assertThat(tasks()).as("it is up").containsExactly(new Advance(beta, "gamma", new Lsn(80)));
@@ -257,7 +257,7 @@ class SlotRulesTest {
 
   /** Before 18 a standby may stream by one. */
   @Test
-  void anInvalidatedSlotIsMadeAnewAlsoWhileSomebodyStreamsByIt() {
+  void recreatesAnInvalidatedSlotEvenIfActive() {
     complete();
     holds(
         "alpha",
@@ -272,7 +272,7 @@ class SlotRulesTest {
 
   /** As people make them who leave out {@code immediately_reserve}. */
   @Test
-  void aSlotThatHasKeptNoWalYetIsMadeAnew() {
+  void recreatesASlotThatReservesNoWal() {
     complete();
     holds("beta", new Slot("gamma", false, null, 0, false, false));
 
@@ -280,7 +280,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void theInvalidatedSlotOfADeadNodeIsDropped() {
+  void dropsADeadNodesInvalidatedSlot() {
     complete();
     silent.add("gamma");
     holds(
@@ -294,7 +294,7 @@ class SlotRulesTest {
 
   /** On the primary it says what its standby still reads. */
   @Test
-  void aSlotThatHoldsRowsIsMadeAnewWhereItsOwnerLeftIt() {
+  void recreatesASlotWithAStaleXmin() {
     complete();
     holds(
         "alpha",
@@ -315,7 +315,7 @@ class SlotRulesTest {
 
   /** An old primary that was stopped in order comes back with the slot of whoever leads by now. */
   @Test
-  void theSlotOfThePrimaryHoldsNoRowsOnAStandby() {
+  void clearsTheXminOfThePrimarysSlotOnAStandby() {
     complete();
     known.put(alpha.id(), "alpha");
     holds(
@@ -331,7 +331,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void aNameThatTwoNodesUseIsNobodys() {
+  void slotNameSharedByTwoNodesHasNoOwner() {
     complete();
     known.put(alpha.id(), "gamma");
     slots.clear();
@@ -340,7 +340,7 @@ class SlotRulesTest {
   }
 
   @Test
-  void nothingIsDoneWhileThePrimaryDoesNotTakeWritesOrDoesNotAnswer() {
+  void doesNothingWithoutAWritablePrimary() {
     primaryWrites = false;
     assertThat(tasks()).isEmpty();
 

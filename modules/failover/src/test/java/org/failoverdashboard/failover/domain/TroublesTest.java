@@ -22,7 +22,7 @@ class TroublesTest {
   private boolean allowed = true;
 
   @Test
-  void whatGoesWellIsNotRecordedButTheEndOfATroubleIs() {
+  void recordsARecoveryButNoOtherHealthyDecision() {
     assertThat(recorded(Kind.HEALTHY, 0)).isFalse();
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
     assertThat(recorded(Kind.DEGRADED, 2)).isTrue();
@@ -30,7 +30,7 @@ class TroublesTest {
   }
 
   @Test
-  void everyOtherDecisionIsRecordedAndTheSameOneOnceASecond() {
+  void recordsChangesAtOnceAndRepeatsOncePerSecond() {
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0)).isTrue();
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 100)).isFalse();
     assertThat(recorded(Kind.PRIMARY_UNREACHABLE, 200)).isTrue();
@@ -39,7 +39,7 @@ class TroublesTest {
   }
 
   @Test
-  void whatLastsIsRecordedEverMoreRarely() {
+  void recordsALastingFailureLessOften() {
     int first = count(0, 60_000);
     int thenOn = count(60_000, 3_600_000);
     int atLast = count(3_600_000, 7_200_000);
@@ -50,7 +50,7 @@ class TroublesTest {
   }
 
   @Test
-  void whateverFlapsIsRecordedAtMostOnceASecondInTheEnd() {
+  void limitsFlappingToOneRecordPerSecond() {
     int recorded = 0;
     for (int ms = 0; ms < 100_000; ms += 10) {
       recorded += recorded(ms % 20 == 0 ? Kind.PRIMARY_SUSPECTED : Kind.NO_PRIMARY, ms) ? 1 : 0;
@@ -60,13 +60,13 @@ class TroublesTest {
   }
 
   @Test
-  void whoDoesNotLeadRecordsNothing() {
+  void nonLeaderRecordsNothing() {
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0, false)).isFalse();
     assertThat(recorded(Kind.HEALTHY, 1, false)).isFalse();
   }
 
   @Test
-  void whatIsNotAllowedIsTriedAgainTheNextTime() {
+  void retriesARateLimitedRecord() {
     allowed = false;
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 0)).isFalse();
     allowed = true;
@@ -82,7 +82,7 @@ class TroublesTest {
   }
 
   @Test
-  void aFailoverIsRecordedWhateverIsAllowed() {
+  void failoverBypassesTheRateLimit() {
     allowed = false;
     Snapshot dead = snapshot(Kind.PRIMARY_DEAD, 0, true);
     Decision refused = dead.decide();
@@ -103,7 +103,7 @@ class TroublesTest {
   }
 
   @Test
-  void notToKnowIsNotTheEndOfATrouble() {
+  void unknownDiagnosisIsNotARecovery() {
     assertThat(recorded(Kind.UNKNOWN, 0)).isFalse();
     assertThat(recorded(Kind.PRIMARY_SUSPECTED, 1)).isTrue();
     assertThat(recorded(Kind.UNKNOWN, 2)).isFalse();

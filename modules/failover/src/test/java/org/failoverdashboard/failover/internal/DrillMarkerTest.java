@@ -22,7 +22,7 @@ class DrillMarkerTest {
   private final List<DomainEvent> told = new ArrayList<>();
 
   @Test
-  void anIncidentOfAPrimaryThatSomebodyMakesFailIsADrill() {
+  void marksASimulatedPrimaryFailure() {
     tell("incident.suspected", outageOf("orders", "orders-eu", true));
 
     assertThat(told.getFirst().payload()).containsEntry("kind", "DRILL");
@@ -31,18 +31,18 @@ class DrillMarkerTest {
   }
 
   @Test
-  void whatIsOnlyShownMakesNoDrill() {
+  void ignoresADisplayOnlySimulation() {
     assertUnmarked("incident.suspected", outageOf("orders", "orders-eu", false));
   }
 
   @Test
-  void norDoesAFaultOfAnotherNodeOrCluster() {
+  void ignoresAFaultOnAnotherNodeOrCluster() {
     assertUnmarked("incident.suspected", outageOf("orders", "orders-us", true));
     assertUnmarked("incident.suspected", outageOf("catalog", "orders-eu", true));
   }
 
   @Test
-  void norDoesAFaultThatNobodyTakesForADeath() {
+  void ignoresANonFatalFault() {
     Place primary = new Place("orders", "orders-eu", null, true);
     Place link = new Place("orders", "orders-eu", "orders-us", true);
     assertUnmarked("incident.suspected", simulated(SimulatedFault.LAG, primary));
@@ -51,7 +51,7 @@ class DrillMarkerTest {
   }
 
   @Test
-  void onlyTheBeginningIsMarked() {
+  void marksOnlyTheFirstEvent() {
     assertUnmarked("incident.confirmed", outageOf("orders", "orders-eu", true));
   }
 

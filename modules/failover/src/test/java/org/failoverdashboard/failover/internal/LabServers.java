@@ -15,7 +15,9 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** A lab's servers as the program knows them, and as their superuser does, behind all proxies. */
+/**
+ * Gives tests access to the lab's servers, as inventory nodes and directly as superuser.
+ */
 public final class LabServers {
   /** The driver asks for a WAL sender only of servers that it knows to have them. */
   public static final String AS_RECEIVER =

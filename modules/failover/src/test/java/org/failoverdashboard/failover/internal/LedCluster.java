@@ -36,7 +36,9 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
-/** That cluster with an observer that leads, and people who order. */
+/**
+ * A test cluster with a leader instance and the operation services.
+ */
 public abstract class LedCluster extends OneCluster {
   public static final Actor ADMIN = Actor.person("admin");
 

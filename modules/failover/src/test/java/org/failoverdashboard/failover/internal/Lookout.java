@@ -28,7 +28,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/** The observer {@code here}, which leads, and sees clusters as a test says. */
+/**
+ * A fake leader instance named {@code here}, with scripted observations.
+ */
 @FunctionalInterface
 public interface Lookout extends ClusterWatches, Leadership {
   @Override

@@ -32,7 +32,9 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A storm brake that is taken off counts for every observer, once. */
+/**
+ * Tests that a circuit breaker release applies once on every instance.
+ */
 class StormBrakeIT extends LedCluster {
   private static final StormBrake.Limits ANY_IS_A_STORM =
       new StormBrake.Limits(1, 1, Duration.ofMinutes(1), Duration.ofHours(1));
@@ -45,7 +47,7 @@ class StormBrakeIT extends LedCluster {
   }
 
   @Test
-  void aStormBrakeTakenOffAtOneObserverIsTakenOffAtTheOtherOnce() throws SQLException {
+  void releaseAppliesOnceOnOtherInstances() throws SQLException {
     StormBrake ours = engaged();
     StormBrake theirs = engaged();
     RecordedBrake here = brake("here", ours);
@@ -75,7 +77,7 @@ class StormBrakeIT extends LedCluster {
   }
 
   @Test
-  void whatWasReleasedBeforeAnObserverBeganToReadIsNoOrderToIt() throws SQLException {
+  void ignoresAReleaseFromBeforeStartup() throws SQLException {
     brake("here", engaged()).release(ADMIN, "why");
     StormBrake later = engaged();
 
@@ -85,7 +87,7 @@ class StormBrakeIT extends LedCluster {
   }
 
   @Test
-  void aStormBrakeThatIsOffCannotBeTakenOffNorOneWithoutAReason() throws SQLException {
+  void releaseRequiresATrippedBreakerAndAReason() throws SQLException {
     StormBrake on = engaged();
     RecordedBrake off = brake("here", new StormBrake(ANY_IS_A_STORM));
 
@@ -101,7 +103,7 @@ class StormBrakeIT extends LedCluster {
   }
 
   @Test
-  void whatCannotBeToldIsNotDone() throws SQLException {
+  void releaseFailsIfItsEventCannotBeStored() throws SQLException {
     StormBrake on = engaged();
     RecordedBrake here = brake("here", on);
     history =

@@ -31,7 +31,7 @@ class BallotsTest {
       value = Kind.class,
       names = {"PRIMARY_UNREACHABLE"},
       mode = EnumSource.Mode.EXCLUDE)
-  void whoOneObserverIsEnoughForHearsNobodyElse(Kind kind) {
+  void skipsTheExchangeWhenOneVoteSuffices(Kind kind) {
     assertThat(votes(kind)).containsExactly(new Vote("here", kind));
     assertThat(room.cast).isEmpty();
   }
@@ -40,7 +40,7 @@ class BallotsTest {
   @EnumSource(
       value = Kind.class,
       names = {"WRITES_STALLED", "PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void whereSeveralMustAgreeEachLookAtTroubleIsVotedOn(Kind kind) {
+  void exchangesOnEveryDecisionWhenSeveralVotesAreRequired(Kind kind) {
     cluster.observersRequired(2);
 
     votes(kind);
@@ -50,7 +50,7 @@ class BallotsTest {
   }
 
   @Test
-  void aClusterThatIsWellNeedsNoVotes() {
+  void skipsTheExchangeForAHealthyCluster() {
     cluster.observersRequired(2);
 
     votes(Kind.HEALTHY);
@@ -59,7 +59,7 @@ class BallotsTest {
   }
 
   @Test
-  void whoLostAPrimaryThatStandbysStillHearAsksNowAndThenWhoSeesIt() {
+  void exchangesPeriodicallyWhenThePrimaryIsUnreachable() {
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new Vote("there", Kind.HEALTHY));
     room.nanos += Duration.ofMillis(499).toNanos();
     assertThat(votes(Kind.PRIMARY_UNREACHABLE)).contains(new Vote("there", Kind.HEALTHY));
@@ -71,7 +71,7 @@ class BallotsTest {
   }
 
   @Test
-  void whoSeesAPrimaryThatAnotherLostSaysSo() throws LedgerException {
+  void votesWhenAnotherInstanceSuspectsThePrimary() throws LedgerException {
     room.suspected = Set.of(cluster.cluster().id());
     votes(Kind.HEALTHY);
     assertThat(room.cast).as("before anybody listened").isEmpty();
@@ -93,7 +93,7 @@ class BallotsTest {
   }
 
   @Test
-  void aClusterWithoutAPrimaryHasNobodyToVoteOn() {
+  void skipsTheExchangeWithoutAPrimary() {
     cluster.published(null).observersRequired(2);
 
     assertThat(votes(Kind.PRIMARY_DEAD)).containsExactly(new Vote("here", Kind.PRIMARY_DEAD));
@@ -101,7 +101,7 @@ class BallotsTest {
   }
 
   @Test
-  void withoutTheControlDatabaseOnlyItsOwnWordIsKnown() {
+  void usesOnlyItsOwnVoteWithoutTheControlDatabase() {
     cluster.observersRequired(2);
     room.down = true;
 

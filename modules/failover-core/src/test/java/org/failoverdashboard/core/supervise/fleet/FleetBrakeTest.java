@@ -18,7 +18,7 @@ class FleetBrakeTest {
   private final FleetBrake brake = room.brake();
 
   @Test
-  void aStormIsToldOnceByWhoLeads() {
+  void leaderRecordsATripOnce() {
     assertThat(requireNonNull(brake.look(failing(0, 1, 2))).failing()).isEqualTo(3);
     brake.look(failing(0, 1, 2));
 
@@ -34,7 +34,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void whoDoesNotLeadBrakesAsWellAndTellsNobodyBeforeItLeads() {
+  void nonLeaderTripsWithoutAnEvent() {
     room.records.own = 2;
     assertThat(brake.look(failing(0, 1, 2))).isNotNull();
     assertThat(room.told).isEmpty();
@@ -45,7 +45,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void withoutAStormNothingIsTold() {
+  void emitsNothingWithoutAMassFailure() {
     assertThat(brake.look(failing(0, 1))).isNull();
 
     assertThat(brake.on()).isFalse();
@@ -53,7 +53,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void aStormThatHasPassedIsToldOnce() {
+  void recordsTheEndOfAMassFailureOnce() {
     brake.look(failing(0, 1, 2));
     for (int looks = 0; looks < 3; looks++) {
       room.passes(Duration.ofMinutes(10));
@@ -66,7 +66,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void whereItIsOffThereIsNothingToRelease() {
+  void cannotBeReleasedUnlessTripped() {
     assertThat(brake.releasing(Actor.person("ops"), "it was the switch")).isEmpty();
     assertThat(brake.takeOff()).isFalse();
 
@@ -74,7 +74,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void aReleaseAtAnotherObserverTakesItOffHereUntold() {
+  void remoteReleaseEmitsNoEvent() {
     brake.look(failing(0, 1, 2));
 
     assertThat(brake.takeOff()).isTrue();
@@ -84,7 +84,7 @@ class FleetBrakeTest {
   }
 
   @Test
-  void anOperatorReleasesItAndTheNextStormIsToldAgain() {
+  void tripsAgainAfterAManualRelease() {
     brake.look(failing(0, 1, 2));
     assertThat(brake.storm().orElseThrow().failing()).isEqualTo(3);
     room.passes(Duration.ofSeconds(2));

@@ -14,21 +14,23 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Test;
 
-/** What is only supposed to be lost counts for what would be decided, and for nothing else. */
+/**
+ * Tests that hypothetical failures affect only the circuit breaker's prediction.
+ */
 class ForeseenStormTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
   private final Situation situation = situation();
 
   @Test
-  void aRegionThatWouldBeLostIsNoStorm() {
+  void predictedRegionFailureDoesNotTrip() {
     room.fleet.addAll(new TestFleet().clusters(3, "eu", "us").clusters(1, "us", "eu").seen());
 
     assertThat(situation.foresee(node -> node.region().equals("eu"))).isNull();
   }
 
   @Test
-  void clustersThatWouldBeLostAllOverTheWorldAreOne() {
+  void predictedScatteredFailuresTrip() {
     room.fleet.addAll(TestFleet.scattered(4).seen());
 
     assertThat(situation.foresee(node -> node.region().startsWith("region-"))).isNotNull();
@@ -36,7 +38,7 @@ class ForeseenStormTest {
   }
 
   @Test
-  void aStormThatIsOnStaysOnWhateverElseIsSupposed() {
+  void predictionKeepsATrippedBreaker() {
     room.fleet.addAll(TestFleet.scattered(4).failing(0, 1, 2).seen());
     situation.glance(room.fleet.getFirst());
 
@@ -45,7 +47,7 @@ class ForeseenStormTest {
   }
 
   @Test
-  void onePrimaryThatIsSupposedToBeLostCountsWithThoseThatAre() {
+  void predictedFailureAddsToActualFailures() {
     room.fleet.addAll(TestFleet.scattered(6).failing(0, 1).seen());
 
     assertThat(situation.ifPrimaryLost(room.fleet.getLast()).circumstances().storm())

@@ -30,7 +30,7 @@ class HandoverTest {
   private final List<Object> handedOut = new ArrayList<>();
 
   @Test
-  void whoLeadsIsHandedWhatIsUnfinished() throws LedgerException {
+  void leaderReceivesUnfinishedWork() throws LedgerException {
     Claim claim = room.claim();
     ToldIncident incident = new ToldIncident(new UUID(0, 9), cluster, "alpha");
     room.records.running.add(claim);
@@ -42,7 +42,7 @@ class HandoverTest {
   }
 
   @Test
-  void whoDoesNotLeadIsHandedNothing() throws LedgerException {
+  void nonLeaderReceivesNothing() throws LedgerException {
     room.records.own = 2;
     room.records.running.add(room.claim());
     room.records.ordered.add(order());
@@ -54,7 +54,7 @@ class HandoverTest {
   }
 
   @Test
-  void whoLeadsIsHandedWhatIsOrdered() throws LedgerException {
+  void leaderReceivesPendingOperations() throws LedgerException {
     room.records.ordered.add(order());
 
     handover.orders((of, ordered) -> {
@@ -66,7 +66,7 @@ class HandoverTest {
   }
 
   @Test
-  void whenTheLastFailoverEndedIsReadByEverybody() throws LedgerException {
+  void everyInstanceReadsTheLastFailoverTime() throws LedgerException {
     room.records.own = 2;
     room.records.sinceLast.put(cluster, Duration.ofSeconds(20));
 
@@ -78,7 +78,7 @@ class HandoverTest {
   /** It had been begun here, and is recorded as running no more. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whatOthersHaveEndedRunsNoMore(boolean leading) throws LedgerException {
+  void dropsFailoversEndedElsewhere(boolean leading) throws LedgerException {
     room.records.own = leading ? 1 : 2;
     situation.failoverBegan(cluster);
     room.records.running.add(room.claim());
@@ -92,7 +92,7 @@ class HandoverTest {
 
   /** A command could begin to work on one of its standbys otherwise. */
   @Test
-  void whatIsClaimedWhileTheRecordsAreReadGoesOnRunning() throws LedgerException {
+  void keepsAFailoverClaimedDuringTheRead() throws LedgerException {
     room.records.afterReading = () -> situation.failoverBegan(cluster);
 
     read();
@@ -101,7 +101,7 @@ class HandoverTest {
   }
 
   @Test
-  void whoBeganNothingDoesNotAskWhatRuns() {
+  void skipsTheQueryWithoutLocalFailovers() {
     room.records.own = 2;
     room.records.down.add("failing over");
 
@@ -110,7 +110,7 @@ class HandoverTest {
 
   /** Whoever else promotes a node needs to hear whether it is dead to this observer, too. */
   @Test
-  void whoDoesNotLeadTestifiesOfTheNodeThatIsBeingPromoted() throws LedgerException {
+  void nonLeaderVotesOnTheNodeBeingPromoted() throws LedgerException {
     room.seen =
         TestCluster.dead().observersRequired(2).refuses("beta").receivesNothing("gamma", 1000);
     room.records.own = 2;
@@ -127,7 +127,7 @@ class HandoverTest {
   }
 
   @Test
-  void whomOthersHaveLostIsReadEachTime() throws LedgerException {
+  void readsRemoteSuspicionsEveryTime() throws LedgerException {
     room.records.suspected.add(cluster);
 
     read();

@@ -12,7 +12,7 @@ class LeaseBeliefTest {
   private final LeaseBelief belief = new LeaseBelief(room) {};
 
   @Test
-  void itEndsTwoSecondsBeforeTheLeaseCountedFromTheQuestion() {
+  void expiresTwoSecondsEarlyMeasuredFromTheRequest() {
     long asked = room.nanos;
     room.passes(Duration.ofSeconds(1));
     belief.renewed(asked, 7);
@@ -26,7 +26,7 @@ class LeaseBeliefTest {
   }
 
   @Test
-  void itEndsAtOnceWhenAnotherHoldsTheLease() {
+  void expiresAtOnceWhenAnotherInstanceHoldsTheLease() {
     belief.renewed(room.nanos, 7);
 
     belief.renewed(room.nanos, 0);

@@ -28,7 +28,7 @@ public class PrecedenceTest {
   private long now = TestCluster.NOW + Duration.ofSeconds(10).toNanos();
 
   @Test
-  void aFewBeginAndTheMostImportantOnesFollow() {
+  void admitsALimitedNumberByImportance() {
     IntStream.range(0, Precedence.AT_ONCE)
         .forEach(number -> assertThat(mayBegin(cluster(number, "mails" + number))).isTrue());
     Cluster late = cluster(100, "late", "tier-2");
@@ -45,7 +45,7 @@ public class PrecedenceTest {
   }
 
   @Test
-  void nobodyWaitsForWhoeverHangs() {
+  void hungFailoverLosesItsSlot() {
     IntStream.range(0, Precedence.AT_ONCE).forEach(number -> mayBegin(cluster(number, "hangs")));
     Cluster next = cluster(100, "next");
     assertThat(mayBegin(next)).isFalse();
@@ -57,7 +57,7 @@ public class PrecedenceTest {
 
   /** It was lost a moment ago, and its rules have not decided yet. */
   @Test
-  void aPlaceIsKeptForAMomentForMoreImportantOnes() {
+  void brieflyReservesSlotsForImportantClusters() {
     IntStream.range(0, Precedence.AT_ONCE)
         .forEach(number -> fleet.add(lost(cluster(number, "orders" + number, "tier-1"))));
     Cluster mails = cluster(100, "mails");
@@ -71,7 +71,7 @@ public class PrecedenceTest {
 
   /** Each asks again before its turn can come, and the last ones do not ask all the time. */
   @Test
-  void whoeverStandsFurtherBehindAsksLater() {
+  void waitGrowsWithTheQueuePosition() {
     List<Duration> waits =
         IntStream.range(0, 3 * Precedence.AT_ONCE)
             .mapToObj(
@@ -83,7 +83,7 @@ public class PrecedenceTest {
   }
 
   @Test
-  void aPlaceIsItsHoldersForTheWholeTime() {
+  void slotIsHeldUntilItExpires() {
     takeAllPlaces();
 
     now += Precedence.HELD.toNanos();
@@ -93,7 +93,7 @@ public class PrecedenceTest {
   }
 
   @Test
-  void whoeverDoesNotAskAgainLosesItsTurn() {
+  void dropsAClusterThatStopsRetrying() {
     takeAllPlaces();
     Duration wait = Duration.ZERO;
     for (int number = 0; number < Precedence.AT_ONCE; number++) {
@@ -109,7 +109,7 @@ public class PrecedenceTest {
   }
 
   @Test
-  void noSecondPlaceIsKeptForWhoeverHasBegun() {
+  void reservesNoSecondSlotForAStartedFailover() {
     now = TestCluster.NOW;
     for (int number = 1; number < Precedence.AT_ONCE; number++) {
       Cluster orders = cluster(number, "orders" + number, "tier-1");
@@ -138,7 +138,7 @@ public class PrecedenceTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("notExpected")
-  void noPlaceIsKeptForACluster(String which, TestCluster like, Diagnosis.Kind kind) {
+  void reservesNoSlotForAnIneligibleCluster(String which, TestCluster like, Diagnosis.Kind kind) {
     now = TestCluster.NOW;
     for (int number = 0; number < Precedence.AT_ONCE; number++) {
       Cluster orders = cluster(number, "orders" + number, "tier-1");

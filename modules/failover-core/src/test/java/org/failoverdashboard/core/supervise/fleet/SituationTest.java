@@ -36,14 +36,14 @@ class SituationTest {
   private final ClusterId cluster = room.seen.cluster().id();
 
   @Test
-  void whatIsAskedFromMemoryIsThisObserversOwnWord() {
+  void localSnapshotHasOnlyItsOwnVote() {
     assertThat(situation.glance(room.observed()).votes())
         .containsExactly(new Vote("here", Kind.HEALTHY));
     assertThat(room.records.log).isEmpty();
   }
 
   @Test
-  void knowsSinceWhenItWatches() {
+  void tracksTheMonitoringDuration() {
     room.passes(Duration.ofSeconds(5));
 
     assertThat(circumstances().sinceStart()).isEqualTo(Duration.ofSeconds(65));
@@ -51,7 +51,7 @@ class SituationTest {
 
   /** Records are read late; what ended here ended now. */
   @Test
-  void theLatestEndOfAFailoverCounts() {
+  void usesTheLatestFailoverEnd() {
     assertThat(circumstances().sinceLastFailover()).isNull();
 
     situation.failoverCompleted(cluster);
@@ -63,7 +63,7 @@ class SituationTest {
 
   @ParameterizedTest
   @EnumSource(names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void clustersWhosePrimaryIsLostMakeAStorm(Kind kind) {
+  void failedPrimariesTripTheCircuitBreaker(Kind kind) {
     fleet(kind, 3, 6);
 
     assertThat(requireNonNull(storm(kind)).failing()).isEqualTo(3);
@@ -74,14 +74,14 @@ class SituationTest {
   @EnumSource(
       mode = Mode.EXCLUDE,
       names = {"PRIMARY_SUSPECTED", "PRIMARY_UNREACHABLE", "PRIMARY_DEAD"})
-  void otherTroubleDoesNot(Kind kind) {
+  void otherProblemsDoNotTripTheCircuitBreaker(Kind kind) {
     fleet(kind, 6, 6);
 
     assertThat(storm(Kind.PRIMARY_DEAD)).isNull();
   }
 
   @Test
-  void theFleetIsLookedOverOnlyWhileSomethingIsWrongHereOrTheBrakeIsOn() {
+  void evaluatesTheFleetOnlyOnFailureOrWhileTripped() {
     fleet(Kind.PRIMARY_DEAD, 3, 6);
     assertThat(storm(Kind.HEALTHY)).as("nothing is wrong here").isNull();
 
@@ -90,7 +90,7 @@ class SituationTest {
   }
 
   @Test
-  void theDecisionsOfALargeFleetShareALookForAMoment() {
+  void cachesTheViewOfALargeFleet() {
     room.seen = TestCluster.dead();
     fleet(Kind.PRIMARY_DEAD, 200, 200);
 
@@ -111,7 +111,7 @@ class SituationTest {
   }
 
   @Test
-  void whoSeesAStormGoesByItThoughTheBrakeIsOffAMomentLater() {
+  void snapshotKeepsAMassFailureDespiteAConcurrentRelease() {
     StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
     EventEmitter releasing = new EventEmitter(_ -> brake.release(), () -> new UUID(1, 1), room);
     FleetBrake shared =
@@ -125,7 +125,7 @@ class SituationTest {
   }
 
   @Test
-  void aSharedLookDoesNotKeepAReleasedBrakeOn() {
+  void cachedViewReflectsARelease() {
     FleetBrake brake = room.brake();
     Situation large = new Situation(room, room, room.records, room.records, brake, room);
     room.seen = TestCluster.dead();
@@ -138,7 +138,7 @@ class SituationTest {
   }
 
   @Test
-  void whoWasExcusedOnASharedLookIsAskedOnceItsRegionAnswers() {
+  void excludedVoterCountsAgainWhenItsRegionResponds() {
     room.seen = TestCluster.dead();
     situation.observers(
         List.of(
@@ -160,7 +160,7 @@ class SituationTest {
 
   /** The published primary is voted on anyway. */
   @Test
-  void nobodyTestifiesOfAPromotedNodeThatIsPublished() throws InterruptedException {
+  void stopsVotingOnAPromotionOncePublished() throws InterruptedException {
     room.seen.observersRequired(2);
     situation.promoting(Map.of(cluster, room.seen.node("alpha").id()));
 
@@ -171,7 +171,7 @@ class SituationTest {
 
   /** Of two that have to agree, one stood in the region that is lost. */
   @Test
-  void whoFellSilentWithThePrimarysRegionIsNotAsked() {
+  void excludesVotersLostWithThePrimarysRegion() {
     Situation.KnownObserver here = new Situation.KnownObserver("here", "us", false);
     Situation.KnownObserver lost = new Situation.KnownObserver("there", "region-alpha", true);
     room.seen = TestCluster.dead();
@@ -202,7 +202,7 @@ class SituationTest {
   }
 
   @Test
-  void everyObserverThatIsHeardElsewhereIsStillAsked() {
+  void countsAllLiveVotersInOtherRegions() {
     room.seen = TestCluster.dead().observersRequired(3);
     assertThat(situation.observersRequired(room.observed())).isEqualTo(3);
 
@@ -216,7 +216,7 @@ class SituationTest {
   }
 
   @Test
-  void whoDoesNotSayWhereItRunsIsNotExcused() {
+  void neverExcludesAVoterWithoutARegion() {
     room.seen = TestCluster.dead();
     situation.observers(
         List.of(
@@ -227,7 +227,7 @@ class SituationTest {
   }
 
   @Test
-  void aStormThatASharedLookMissedIsSeenBeforeAFailoverBegins() {
+  void rechecksTheCircuitBreakerBeforeAFailover() {
     room.seen = TestCluster.dead();
     fleet(Kind.HEALTHY, 0, 60);
     assertThat(situation.stillHolds(situation.routine(room.observed()))).isTrue();
@@ -241,7 +241,7 @@ class SituationTest {
   }
 
   @Test
-  void aSmallFleetIsLookedAtAnewEachTime() {
+  void doesNotCacheASmallFleet() {
     fleet(Kind.PRIMARY_SUSPECTED, 1, 19);
     assertThat(situation.suspected()).isEqualTo(1);
 
@@ -252,7 +252,7 @@ class SituationTest {
 
   @ParameterizedTest(name = "the other is silent: {0}")
   @ValueSource(booleans = {true, false})
-  void anObserverIsAloneWhereNoOtherIsHeard(boolean silent) {
+  void isAloneWhenNoOtherInstanceResponds(boolean silent) {
     situation.observers(
         List.of(
             new Situation.KnownObserver("here", "us", false),
@@ -262,7 +262,7 @@ class SituationTest {
   }
 
   @Test
-  void tellsWhichRegionsAreClosed() {
+  void returnsTheClosedRegions() {
     situation.closed(Set.of("eu"));
 
     assertThat(situation.closed()).containsExactly("eu");

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an observer keeps in mind of its failovers, fences and commands. */
+/**
+ * Tests how an instance tracks running failovers, fencing and rejoins.
+ */
 class WorkUnderWayTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final Situation situation = room.situation();
@@ -26,7 +28,7 @@ class WorkUnderWayTest {
 
   @ParameterizedTest(name = "after {0}: {1} s")
   @CsvSource({"1, 1", "2, 2", "3, 4", "4, 8", "5, 8"})
-  void aFenceThatFailsAgainIsTriedEverLaterUpToALimit(int failures, int seconds) {
+  void fenceRetriesBackOffUpToALimit(int failures, int seconds) {
     for (int failure = 0; failure < failures; failure++) {
       situation.notFenced(beta, "permission denied");
     }
@@ -39,7 +41,7 @@ class WorkUnderWayTest {
   }
 
   @Test
-  void aFailoverThatIsGivenUpMakesRoomForTheNext() {
+  void abandonedFailoverFreesItsSlot() {
     for (int number = 0; number < Precedence.AT_ONCE; number++) {
       assertThat(situation.forOthers(PrecedenceTest.cluster(number, "begun"))).isZero();
     }
@@ -53,7 +55,7 @@ class WorkUnderWayTest {
 
   @ParameterizedTest(name = "begun {0}, leading {1}: {2}")
   @CsvSource({"true, true, true", "true, false, false", "false, true, false"})
-  void anObserverActsWhileItIsAtAFailoverAndLeads(boolean begun, boolean leading, boolean acting) {
+  void isActingOnlyAsLeaderWithARunningFailover(boolean begun, boolean leading, boolean acting) {
     if (begun) {
       situation.failoverBegan(cluster);
     }
@@ -65,7 +67,7 @@ class WorkUnderWayTest {
   }
 
   @Test
-  void workThatBeganLatelyIsToldFromWorkThatLasts() {
+  void distinguishesRecentFromLongRunningRejoins() {
     assertThat(situation.workBegins(cluster, alpha)).isTrue();
     room.passes(Duration.ofSeconds(3));
     assertThat(situation.workBegins(cluster, beta)).isTrue();
@@ -76,7 +78,7 @@ class WorkUnderWayTest {
   }
 
   @Test
-  void onlyAStandbyThatWasStartedAfterTheWorkBeganIsWhatItWasFor() {
+  void nodeIsRebuiltOnlyIfRestartedAfterTheCommandBegan() {
     NodeObservations standby = room.seen.observations().node(beta).orElseThrow();
     NodeObservations primary = room.seen.observations().node(alpha).orElseThrow();
     // By its own clock it was started at the moment of its answer.

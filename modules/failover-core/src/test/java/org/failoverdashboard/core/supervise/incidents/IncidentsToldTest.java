@@ -20,14 +20,16 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
-/** What is said of an incident, and when; its primary was lost 60,010 ms ago. */
+/**
+ * Tests the events of an incident whose primary failed 60,010 ms ago.
+ */
 class IncidentsToldTest {
   private static final double AGE = 60_010;
 
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
 
   @Test
-  void aFailoverIsToldWithEveryFigure() throws InterruptedException {
+  void failoverEventsIncludeAllMeasurements() throws InterruptedException {
     room.supervisor().consider();
 
     DomainEvent suspected = only("incident.suspected");
@@ -54,7 +56,7 @@ class IncidentsToldTest {
 
   /** Their last rows may be missing, and nobody can count them. */
   @Test
-  void whoDoesNotWaitIsNamedAndNoFigureClaimsThatNothingIsLost() throws InterruptedException {
+  void namesAsynchronousWritersAndOmitsZeroLoss() throws InterruptedException {
     FakeRoom unwaited =
         new FakeRoom(
             TestCluster.healthy()
@@ -81,7 +83,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whereSomethingMayBeMissingNoFigureSaysThatNothingIs() throws InterruptedException {
+  void omitsZeroLossWhenLossIsPossible() throws InterruptedException {
     room.seen.synchronous("").maxLossBytes(1000);
     room.seen.writes("alpha", 1000).refusesForLong("alpha");
 
@@ -94,7 +96,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void theDecisionIsToldWithAllThatLedThere() throws InterruptedException {
+  void recordsTheDecisionWithItsInputs() throws InterruptedException {
     room.seen.neverPromote("gamma");
 
     room.supervisor().consider();
@@ -120,7 +122,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void everyStepIsToldWithItsNodes() throws InterruptedException {
+  void recordsEachStepWithItsNodes() throws InterruptedException {
     room.servers.failing.add("follow gamma");
 
     room.supervisor().consider();
@@ -141,7 +143,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void anOldPrimaryThatMayWriteOnIsToldNotToBeFenced() throws InterruptedException {
+  void recordsThatTheFormerPrimaryIsNotFenced() throws InterruptedException {
     room.seen = TestCluster.dead("").maxLossBytes(10_000);
     room.servers.failing.add("fence alpha");
 
@@ -153,7 +155,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whereNoOtherStandbyIsLeftToFollowThatIsSaid() throws InterruptedException {
+  void recordsThatNoStandbyRemains() throws InterruptedException {
     room.seen = TestCluster.dead("").maxLossBytes(10_000).maintenance("gamma");
 
     room.supervisor().consider();
@@ -163,7 +165,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void commitsThatAwaitAStandbyAreTold() throws InterruptedException {
+  void recordsCommitsAwaitingAStandby() throws InterruptedException {
     room.seen = TestCluster.dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
 
@@ -174,7 +176,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aClusterThatConfirmsNoWriteIsAnIncidentForAnOperatorAndEndsByItself()
+  void stallOpensABlockedIncidentThatRecovers()
       throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
@@ -194,7 +196,7 @@ class IncidentsToldTest {
 
   /** The first trouble says nothing of what is to be done about the second. */
   @Test
-  void aPrimaryThatIsLostWhileItsCommitsWaitIsToldAsSuch() throws InterruptedException {
+  void recordsAPrimaryFailureDuringAStall() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
     ClusterSupervisor supervisor = room.supervisor();
@@ -214,7 +216,7 @@ class IncidentsToldTest {
 
   /** Its own incident goes on until a standby is back. */
   @Test
-  void whatAFailoverLeftWaitingIsNoIncidentOfItsOwn() throws InterruptedException {
+  void expectedStallAfterAFailoverOpensNoIncident() throws InterruptedException {
     room.seen = TestCluster.dead("ANY 2 (alpha, beta, gamma)");
     room.servers.local = Servers.Proof.LOCAL;
     ClusterSupervisor supervisor = room.supervisor();
@@ -231,7 +233,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatElseForbidsItByNowIsTold() throws InterruptedException {
+  void recordsAChangedBlockingReason() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -243,7 +245,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whyNothingIsDoneIsToldOnceAndKept() throws InterruptedException {
+  void recordsARefusalOnceAndStoresTheIncident() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
 
@@ -265,7 +267,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whoDoesNotLeadLeavesItToTheOneThatDoes() throws InterruptedException {
+  void nonLeaderRecordsNothing() throws InterruptedException {
     room.records.own = 2;
 
     room.supervisor().consider();
@@ -274,7 +276,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void withoutTheControlDatabaseWhoeverSeesItTellsWhyNothingIsDone() throws InterruptedException {
+  void everyInstanceRecordsARefusalWithoutTheControlDatabase() throws InterruptedException {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
 
@@ -285,7 +287,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatWasToldWithoutTheControlDatabaseIsEndedByWhoeverToldIt() throws InterruptedException {
+  void unstoredIncidentIsClosedByItsCreator() throws InterruptedException {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
     ClusterSupervisor supervisor = room.supervisor();
@@ -302,7 +304,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatWasToldWithoutTheControlDatabaseIsRecordedOnceItIsBack() throws InterruptedException {
+  void storesTheIncidentWhenTheControlDatabaseReturns() throws InterruptedException {
     room.records.own = 2;
     room.database = State.UNREACHABLE;
     room.seen.paused();
@@ -320,7 +322,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aLeaderThatCouldNotRecordItEndsItThoughItLeadsNoLonger() throws InterruptedException {
+  void formerLeaderClosesItsUnstoredIncident() throws InterruptedException {
     room.seen.paused();
     room.records.down.add("opened");
     ClusterSupervisor supervisor = room.supervisor();
@@ -334,7 +336,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aHiccupIsNotTold() throws InterruptedException {
+  void ignoresABriefFailure() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = room.supervisor();
     long since =
@@ -349,7 +351,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void noRefusalIsToldOfAHiccup() throws InterruptedException {
+  void recordsNoRefusalForABriefFailure() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     long since =
@@ -365,7 +367,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aPrimaryThatIsBackWithoutAllItsStandbysEndsTheIncident() throws InterruptedException {
+  void degradedRecoveryClosesTheIncident() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -377,7 +379,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatWasToldHereGoesBeforeWhatOthersTold() throws InterruptedException {
+  void localIncidentTakesPrecedenceOverAnInheritedOne() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -392,7 +394,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatAFailoverEndedIsNotToldToHaveRecoveredWhoeverReadOfItMeanwhile()
+  void staleReadDoesNotRecoverACompletedIncident()
       throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
@@ -412,7 +414,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatLastsAQuarterOfASecondIsTold() throws InterruptedException {
+  void recordsASuspicionAfter250Milliseconds() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TOO_MANY_CONNECTIONS);
     ClusterSupervisor supervisor = room.supervisor();
     long since =
@@ -425,7 +427,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatCouldNotBeKeptIsKeptLater() throws InterruptedException {
+  void retriesStoringAnIncident() throws InterruptedException {
     room.seen.paused();
     room.records.down.add("opened");
     ClusterSupervisor supervisor = room.supervisor();
@@ -438,7 +440,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void whatCouldNotBeEndedIsEndedLaterAndToldOnce() throws InterruptedException {
+  void retriesClosingWithoutADuplicateEvent() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -454,7 +456,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aFailoverEndsTheIncidentThatWasKept() throws InterruptedException {
+  void failoverClosesTheStoredIncident() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
@@ -469,7 +471,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void aSecondLossIsAnotherIncident() throws InterruptedException {
+  void secondFailureOpensANewIncident() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
     DomainEvent first = room.told.getFirst();
@@ -484,7 +486,7 @@ class IncidentsToldTest {
 
   /** Whoever waited for the end of the cool-down would wait in vain. */
   @Test
-  void whatForbidsItAfterTheCoolDownTooIsToldAtOnce() throws InterruptedException {
+  void reportsAPermanentBlockerDuringTheCoolDown() throws InterruptedException {
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();
     room.seen = TestCluster.dead("");

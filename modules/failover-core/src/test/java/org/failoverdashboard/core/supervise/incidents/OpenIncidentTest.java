@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An incident that has just begun, and of which nothing was told yet. */
+/**
+ * Tests a new incident that has emitted no event yet.
+ */
 class OpenIncidentTest {
   private static final UUID ID = new UUID(0, 8);
   private static final Actor HERE = Actor.observer("here");
@@ -28,7 +30,7 @@ class OpenIncidentTest {
           ID, "orders", "alpha", "east", OptionalLong.of(room.nanos), HERE, room.emitter());
 
   @Test
-  void theBeginOfTheOutageStaysAsItWasOnceItIsTold() {
+  void outageStartIsFixedOnceRecorded() {
     room.passes(Duration.ofSeconds(20));
     open.outageBegan(OptionalLong.empty());
     tell(IncidentPhase.QUIESCED);
@@ -39,7 +41,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void whoTookItOverTellsNoOutage() {
+  void omitsTheOutageAfterATakeover() {
     OpenIncident taken =
         new OpenIncident(ID, "orders", "alpha", "", OptionalLong.empty(), HERE, room.emitter());
 
@@ -49,7 +51,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void itIsForTheLeaderToEndUnlessItCouldNotBeRecorded() {
+  void closesLocallyOnlyIfNotStored() {
     assertThat(open.endsHere()).isFalse();
 
     open.endHere();
@@ -57,7 +59,7 @@ class OpenIncidentTest {
   }
 
   @Test
-  void itAwaitsAStandbyFromWhenThatIsToldUntilAWriteIsAcknowledged() {
+  void awaitsAStandbyUntilAWriteIsAcknowledged() {
     assertThat(open.awaitsStandby()).isFalse();
 
     tell(IncidentPhase.AWAITING_STANDBY);
@@ -69,14 +71,14 @@ class OpenIncidentTest {
 
   @ParameterizedTest
   @CsvSource({"COMMITS_STALLED, STALL", "WRITES_STALLED, STALL", "PRIMARY_DEAD,"})
-  void itIsAStallOnlyWhereThePrimaryAnswers(Diagnosis.Kind diagnosed, @Nullable String kind) {
+  void isAStallOnlyIfThePrimaryResponds(Diagnosis.Kind diagnosed, @Nullable String kind) {
     open.suspected(new Diagnosis(diagnosed, room.seen.cluster().primary(), "evidence"));
 
     assertThat(room.told.getFirst().payload().get("kind")).isEqualTo(kind);
   }
 
   @Test
-  void whatIsBlockedIsToldAfterItsBeginning() {
+  void emitsSuspectedBeforeBlocked() {
     assertThat(open.isBlocked()).isFalse();
 
     open.blocked("suspended", "the control database is down", Map.of());
@@ -87,7 +89,7 @@ class OpenIncidentTest {
 
   /** The store takes each id once. */
   @Test
-  void onlyTheEventThatItBeginsWithHasItsId() {
+  void onlyTheFirstEventSharesTheIncidentId() {
     tell(IncidentPhase.ORDERED);
     tell(IncidentPhase.QUIESCED);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The steps of a switchover to the standby cluster, and when they are not taken. */
 class ClusterSwitchoverRunTest extends TwoClusters {
   @Test
-  void theMainClusterIsDemotedBeforeTheOtherOneIsPromoted() throws InterruptedException {
+  void demotesBeforePromoting() throws InterruptedException {
     carryOut(null);
 
     assertThat(told).containsExactly(AIM, DEMOTE, PROMOTE, RELEASE);
@@ -34,7 +34,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void whatTheOtherOneDoesNotReceiveIsNotGivenUp() throws InterruptedException {
+  void rollsBackWhenTheStandbyClusterLacksWal() throws InterruptedException {
     received = false;
 
     carryOut(null);
@@ -49,7 +49,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   /** Whoever recorded the step died before Patroni was told. */
   @ParameterizedTest
   @EnumSource(Step.class)
-  void whoeverLeadsNextGoesOnWithTheRecordedStep(Step recorded) throws InterruptedException {
+  void nextLeaderResumesAtTheRecordedStep(Step recorded) throws InterruptedException {
     if (recorded != Step.AIMED) {
       west.streams("delta", 1000, 1, "alpha");
     }
@@ -74,7 +74,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   @EnumSource(
       value = Step.class,
       names = {"AIMED", "DEMOTED"})
-  void whatWasBegunLongAgoIsUndone(Step recorded) throws InterruptedException {
+  void rollsBackAStaleSwitchover(Step recorded) throws InterruptedException {
     late = true;
     room.seen.receivesNothing("alpha", 1000);
 
@@ -85,7 +85,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
 
   /** Somebody made it the main cluster again meanwhile. */
   @Test
-  void nobodyIsPromotedBesideAPrimary() throws InterruptedException {
+  void doesNotPromoteWhileAPrimaryExists() throws InterruptedException {
     carryOut(Step.PROMOTED);
 
     assertThat(told).isEmpty();
@@ -100,7 +100,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   @EnumSource(
       value = Step.class,
       names = {"AIMED", "DEMOTED", "BACK"})
-  void whomPeoplePromotedMeanwhileKeepsTheWrites(Step recorded) throws InterruptedException {
+  void keepsAManuallyPromotedCluster(Step recorded) throws InterruptedException {
     room.seen.refuses("alpha");
     west.writes("delta", 1200, 2);
 
@@ -112,7 +112,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
 
   /** A paused Patroni promotes nobody, and after that record there is no way back. */
   @Test
-  void noClusterIsPromotedWhosePatroniIsPaused() throws InterruptedException {
+  void doesNotPromoteWhilePatroniIsPaused() throws InterruptedException {
     paused = true;
     west.streams("delta", 1000, 1, "alpha");
 
@@ -122,7 +122,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void whoDoesNotLeadAnyMoreTellsPatroniNothing() throws InterruptedException {
+  void sendsNothingAfterLosingLeadership() throws InterruptedException {
     room.records.afterRecord = () -> room.records.leads = 2;
 
     carryOut(null);
@@ -133,7 +133,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
 
   /** This observer stood still between the record and the request. */
   @Test
-  void whatWasRecordedTooLongAgoIsRecordedAgain() throws InterruptedException {
+  void renewsAStaleIntent() throws InterruptedException {
     Map<Integer, Runnable> once =
         new HashMap<>(Map.of(2, () -> room.passes(Patience.DEFAULT.intent())));
     room.records.afterRecord =
@@ -151,7 +151,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void nothingIsBegunBeforeEachServerWasLookedAt() throws InterruptedException {
+  void waitsUntilAllNodesAreProbed() throws InterruptedException {
     west.joined("epsilon");
 
     carryOut(null);
@@ -161,7 +161,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void whatTheRulesForbidIsRefusedWithTheReason() throws InterruptedException {
+  void recordsARefusalWithItsReason() throws InterruptedException {
     paused = true;
 
     carryOut(null);
@@ -173,7 +173,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void itEndsWhereTheServerThatLedHasLeftTheInventory() throws InterruptedException {
+  void endsWhenTheFormerLeaderWasRemoved() throws InterruptedException {
     room.seen = new TestCluster().without("alpha", "gamma").published("beta").writes("beta", 1000);
 
     carryOut(Step.DEMOTED);
@@ -183,7 +183,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void whoCannotRecordThatItGoesOnTellsNothing() throws InterruptedException {
+  void doesNothingIfResumptionCannotBeRecorded() throws InterruptedException {
     room.records.changed = true;
 
     carryOut(Step.PROMOTED);
@@ -194,7 +194,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   /** That one may have acknowledged what alpha never had. */
   @ParameterizedTest
   @ValueSource(strings = {AIM, DEMOTE})
-  void itGoesNoFurtherOnceAnotherLeadsTheMainCluster(String last) throws InterruptedException {
+  void stopsWhenTheMainClustersLeaderChanges(String last) throws InterruptedException {
     upon.put(last, () -> mainLeader = "beta");
 
     carryOut(null);
@@ -203,7 +203,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
   }
 
   @Test
-  void theOldMainClusterTriesTheLeaderOfTheNewOneFirst() throws InterruptedException {
+  void listsTheNewLeaderAsTheFirstUpstream() throws InterruptedException {
     west.joined("epsilon").listed("epsilon", "delta").streams("epsilon", 1000, 1, "delta");
 
     carryOut(null);

@@ -14,10 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a switchover to the standby cluster waits for, how long, and what it tells of that. */
+/**
+ * Tests the waits and timeouts of a switchover to a standby cluster.
+ */
 class ClusterSwitchoverWaitsTest extends TwoClusters {
   @Test
-  void whatPatroniDoesNotTakeIsSentEveryFiveSecondsUntilItIsGivenUp() throws InterruptedException {
+  void resendsEveryFiveSecondsUntilTheTimeout() throws InterruptedException {
     List<Duration> sent = new ArrayList<>();
     notTaken.put(AIM, sent);
 
@@ -35,7 +37,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   /** Nobody may have written for an hour. History goes by the times of the events then. */
   @Test
-  void whoTakesOverOnTheWayBackTellsNoOutageOfItsOwn() throws InterruptedException {
+  void omitsTheOutageWhenResumingARollback() throws InterruptedException {
     carryOut(ClusterSwitchover.Step.BACK);
 
     assertThat(payloadOf("incident.restored")).doesNotContainKey("outage_ms");
@@ -43,7 +45,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   /** The standby cluster took 20 s to stream from alpha, in which clients still wrote. */
   @Test
-  void theOutageLastsFromTheDemotionUntilTheOtherClusterTakesWrites() throws InterruptedException {
+  void measuresTheOutageFromDemotionToWritable() throws InterruptedException {
     room.passes(Duration.ofSeconds(-80)); // so that alpha is seen demoted when it is
     upon.put(AIM, () -> west.streams("delta", 1000, 1, "vip"));
     time.after(20, () -> west.streams("delta", 1000, 1, "alpha"));
@@ -59,7 +61,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void aClusterThatTakesNoWritesAnHourAfterItsPromotionIsLeftToPeople()
+  void needsAnOperatorIfNotWritableAfterAnHour()
       throws InterruptedException {
     upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
     time.after(1, () -> room.passes(Duration.ofHours(1)));
@@ -73,7 +75,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   /** Nobody follows by that slot any more, and it would keep all WAL. */
   @Test
-  void theSlotIsReleasedOnceThePatroniOfTheOldMainClusterAnswers() throws InterruptedException {
+  void releasesTheSlotWhenPatroniResponds() throws InterruptedException {
     upon.put(PROMOTE, () -> mainSilent = true);
     time.after(10, () -> mainSilent = false);
 
@@ -84,7 +86,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void itEndsAsSoonAsTheOldPrimaryStreamsFromTheNewOne() throws InterruptedException {
+  void completesWhenTheFormerPrimaryStreams() throws InterruptedException {
     carryOut(null);
 
     assertThat(time.waited()).isZero();
@@ -107,7 +109,7 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("notSettled")
-  void theOldPrimaryIsToldAsMissingAfterAMinuteInWhich(
+  void reportsTheFormerPrimaryMissingAfterAMinute(
       String what, BiConsumer<TestCluster, TestCluster> change) throws InterruptedException {
     upon.put(PROMOTE, () -> change.accept(room.seen, west));
 

@@ -7,7 +7,9 @@ import java.util.TreeMap;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** The time of a room in which things happen while an order waits for them. */
+/**
+ * A test clock that runs scripted changes while an operation waits.
+ */
 final class Meanwhile implements Time {
   private final FakeRoom room;
   private final NavigableMap<Long, Runnable> due = new TreeMap<>();

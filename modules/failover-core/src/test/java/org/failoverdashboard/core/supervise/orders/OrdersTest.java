@@ -28,12 +28,14 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/** What people ordered is carried out by the one that leads, or refused with the reason. */
+/**
+ * Tests that the leader instance executes or refuses requested operations.
+ */
 class OrdersTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
 
   @Test
-  void anOrderedSwitchoverIsCarriedOutAndToldAsAnIncident() throws InterruptedException {
+  void executesASwitchoverAndRecordsAnIncident() throws InterruptedException {
     room.servers.down.clear();
 
     carryOut(Kind.SWITCHOVER, Set.of());
@@ -59,7 +61,7 @@ class OrdersTest {
   }
 
   @Test
-  void aDrillIsASwitchoverWhoseIncidentIsMarkedAsOne() throws InterruptedException {
+  void marksTheIncidentOfADrill() throws InterruptedException {
     room.servers.down.clear();
     room.seen.drillsAllowed();
 
@@ -71,7 +73,7 @@ class OrdersTest {
   }
 
   @Test
-  void aDrillThatThePolicyDoesNotAllowIsRefusedAndTouchesNothing() throws InterruptedException {
+  void refusesADrillThatThePolicyForbids() throws InterruptedException {
     carryOut(Kind.DRILL, Set.of());
 
     assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
@@ -80,7 +82,7 @@ class OrdersTest {
   }
 
   @Test
-  void aSwitchoverThatMayNotBeIsRefusedAndTouchesNothing() throws InterruptedException {
+  void refusedSwitchoverChangesNothing() throws InterruptedException {
     room.seen.paused();
 
     carryOut(Kind.SWITCHOVER, Set.of());
@@ -92,7 +94,7 @@ class OrdersTest {
 
   /** Found only now, when the writers are still there. */
   @Test
-  void aSwitchoverThatACheckForbidsIsRefusedAndTouchesNothing() throws InterruptedException {
+  void refusesASwitchoverThatFailsReadiness() throws InterruptedException {
     room.servers.down.clear();
     Finding finding =
         new Finding("a-check", Severity.FORBIDS_SWITCHOVER, "alpha", "It fails.", "Mend it.", null);
@@ -118,7 +120,7 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderedFailoverOfAPrimaryThatTakesWritesIsRefused() throws InterruptedException {
+  void refusesToFailOverAWritablePrimary() throws InterruptedException {
     carryOut(Kind.FAILOVER, Set.of());
 
     assertThat(room.records.log).singleElement().asString().startsWith("refuse ");
@@ -126,13 +128,13 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderThatWasRefusedIsFollowedByTheNextLook() throws InterruptedException {
+  void reevaluatesAfterARefusal() throws InterruptedException {
     assertThat(carryOut(Kind.FAILOVER, Set.of())).isEqualTo(Next.AT_ONCE);
   }
 
   /** Whether it may be done is not known yet: it stays recorded as waiting. */
   @Test
-  void whileThePrimaryIsOnlySuspectedTheWitnessesAreAskedFirst() throws InterruptedException {
+  void pollsWitnessesBeforeFailingOverASuspectedPrimary() throws InterruptedException {
     room.seen = TestCluster.healthy().fails("alpha", FailureKind.TIMED_OUT);
 
     assertThat(carryOut(Kind.FAILOVER, Set.of())).isEqualTo(Next.AT_ONCE);
@@ -142,7 +144,7 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderLiftsWhatItNamesAndNothingElse() throws InterruptedException {
+  void overridesOnlyTheNamedGuards() throws InterruptedException {
     room.seen = TestCluster.dead().automaticFailover(false).observersRequired(2);
     carryOut(Kind.FAILOVER, Set.of());
     assertThat(room.records.log).contains("refuse vetoed").doesNotContain("claim");
@@ -154,7 +156,7 @@ class OrdersTest {
   }
 
   @Test
-  void anOrderThatCanLoseDataByNowIsRefusedWithoutTheApprovalThatThePolicyAsksFor()
+  void refusesALossyFailoverWithoutApproval()
       throws InterruptedException {
     room.seen = deadAndCanLoseData();
 
@@ -165,7 +167,7 @@ class OrdersTest {
   }
 
   @Test
-  void anApprovedOrderIsCarriedOut() throws InterruptedException {
+  void executesAnApprovedFailover() throws InterruptedException {
     room.seen = deadAndCanLoseData();
 
     carryOut(Kind.FAILOVER, Set.of(), true);
@@ -174,7 +176,7 @@ class OrdersTest {
   }
 
   @Test
-  void automaticFailoverWaitsForNobody() throws InterruptedException {
+  void automaticFailoverNeedsNoApproval() throws InterruptedException {
     room.seen = deadAndCanLoseData();
 
     room.supervisor().consider();
@@ -184,7 +186,7 @@ class OrdersTest {
 
   /** Scenario 10: the leader went away in the middle of a switchover. */
   @Test
-  void aSwitchoverThatWasInterruptedIsUndone() throws InterruptedException {
+  void rollsBackAnInterruptedSwitchover() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
 
@@ -198,7 +200,7 @@ class OrdersTest {
   }
 
   @Test
-  void aPromotionThatASwitchoverIntendedIsFinished() throws InterruptedException {
+  void finishesASwitchoversIntendedPromotion() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1);
     room.records.progress = new Progress(room.seen.node("gamma").id(), false, Map.of());
@@ -212,7 +214,7 @@ class OrdersTest {
   }
 
   @Test
-  void whoeverIsNamedThePrimaryIsPublishedAndWhoWritesBesideItIsFenced()
+  void adoptionPublishesTheNodeAndFencesOthers()
       throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
@@ -228,7 +230,7 @@ class OrdersTest {
 
   /** Another one was promoted by hand meanwhile, and is silent: only a person knows who counts. */
   @Test
-  void whoeverASwitchoverLeftWithoutWritersGetsThemBackWhenItIsNamedThePrimary()
+  void adoptionRestoresWritesOnAQuiescedNode()
       throws InterruptedException {
     room.servers.down.clear();
     room.seen =
@@ -250,7 +252,7 @@ class OrdersTest {
   }
 
   @Test
-  void whoeverTakesNoWritesIsNotPublishedByAnOrderEither() throws InterruptedException {
+  void refusesToAdoptAReadOnlyNode() throws InterruptedException {
     carryOut(Kind.ADOPT, Set.of());
 
     assertThat(room.records.log).containsExactly("refuse target-takes-no-writes");
@@ -261,7 +263,7 @@ class OrdersTest {
    * First nobody can tell any more who holds a commit, then none waits: each is seen before more.
    */
   @Test
-  void commitsGoOnWithoutAStandbyOnceItWasSeenThatNobodyCanTellWhoHoldsThem()
+  void commitAloneAppliesTheWildcardSettingFirst()
       throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy();
@@ -282,7 +284,7 @@ class OrdersTest {
   }
 
   @Test
-  void noCommitIsLetGoOnWhileThatWasNotSeen() throws InterruptedException {
+  void commitAloneStopsIfTheWildcardIsNotObserved() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
@@ -296,7 +298,7 @@ class OrdersTest {
 
   /** A person has to set it again, and nobody can read it any more. */
   @Test
-  void forWhomCommitsWaitedIsToldAlsoWhereTheLastStepFailsAndIsRepeated()
+  void commitAloneRecordsThePreviousSettingDespiteARetry()
       throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy();

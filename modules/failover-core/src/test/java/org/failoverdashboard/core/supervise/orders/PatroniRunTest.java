@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Patroni decides about the cluster: it is asked, and nothing is done to a server from here. */
+/**
+ * Tests operations that are delegated to Patroni.
+ */
 class PatroniRunTest implements Patroni {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final Meanwhile time = new Meanwhile(room);
@@ -89,7 +91,7 @@ class PatroniRunTest implements Patroni {
   /** Its region was lost, and people promoted the standby cluster meanwhile. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoFollowsAnotherClusterHasNoPrimary(boolean writes) throws InterruptedException {
+  void withdrawsAPrimaryThatFollowsAnotherCluster(boolean writes) throws InterruptedException {
     TestCluster west =
         new TestCluster().joined("delta").without("alpha", "beta", "gamma").published("delta");
     west = writes ? west.writes("delta", 1100, 2) : west.streams("delta", 1100, 2, "alpha");
@@ -125,7 +127,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void aSwitchoverIsToldByWhatTheServersShow() throws InterruptedException {
+  void recordsSwitchoverPhasesFromProbes() throws InterruptedException {
     onOrder = this::betaLeads;
 
     order(PlacedOrder.Kind.SWITCHOVER);
@@ -146,7 +148,7 @@ class PatroniRunTest implements Patroni {
 
   /** As it is recorded before, a leader that takes over does not ask a second time. */
   @Test
-  void whoCannotRecordItDoesNotAsk() throws InterruptedException {
+  void sendsNothingIfTheHandoverCannotBeRecorded() throws InterruptedException {
     room.records.changed = true;
 
     order(PlacedOrder.Kind.SWITCHOVER);
@@ -155,7 +157,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void whatPatroniRefusesIsToldInItsOwnWords() throws InterruptedException {
+  void reportsPatronisRefusalMessage() throws InterruptedException {
     answer = new Answer(false, false, "candidate name does not match with sync_standby");
 
     order(PlacedOrder.Kind.SWITCHOVER);
@@ -170,7 +172,7 @@ class PatroniRunTest implements Patroni {
 
   /** Patroni promoted somebody else by itself, and refused what was ordered. */
   @Test
-  void whatWasRefusedWasNotDoneWhoeverLeads() throws InterruptedException {
+  void refusalStandsEvenIfTheLeaderChanges() throws InterruptedException {
     room.seen = TestCluster.dead();
     answer = new Answer(false, false, "gamma leads");
     onOrder =
@@ -187,7 +189,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void whoeverTookWritesBeforeTheOrderIsNotItsHeir() throws InterruptedException {
+  void existingWriterIsNotTheNewPrimary() throws InterruptedException {
     room.seen = TestCluster.healthy().writes("gamma", 900, 1);
     answer = new Answer(false, true, "no answer within 90 s");
 
@@ -199,7 +201,7 @@ class PatroniRunTest implements Patroni {
 
   /** This observer stood still between the record and the request. */
   @Test
-  void whatWasRecordedTooLongAgoIsNotAsked() throws InterruptedException {
+  void sendsNothingWithAStaleIntent() throws InterruptedException {
     room.records.afterRecord = () -> room.passes(Patience.DEFAULT.intent());
 
     order(PlacedOrder.Kind.SWITCHOVER);
@@ -210,7 +212,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void aRequestThatFailsUnforeseenEndsTheOrder() throws InterruptedException {
+  void unexpectedErrorEndsTheOperation() throws InterruptedException {
     onOrder =
         () -> {
           throw new IllegalStateException("no such host");
@@ -224,7 +226,7 @@ class PatroniRunTest implements Patroni {
 
   /** Whoever asks was ended before it could say anything. */
   @Test
-  void whatNobodyAnswersEndsAllTheSame() throws InterruptedException {
+  void timesOutWithoutAResponse() throws InterruptedException {
     together =
         new Together() {
           @Override
@@ -241,7 +243,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void whatItWouldRefuseIsNotAsked() throws InterruptedException {
+  void doesNotSendARequestThatPatroniWouldRefuse() throws InterruptedException {
     says = PatroniCluster.silent("nobody answers");
 
     order(PlacedOrder.Kind.SWITCHOVER);
@@ -253,7 +255,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void aFailoverThatCanLoseRowsNeedsTheSecondPersonOfThePolicy() throws InterruptedException {
+  void lossyFailoverRequiresApproval() throws InterruptedException {
     room.seen = TestCluster.dead().approvalRequired();
 
     order(PlacedOrder.Kind.FAILOVER);
@@ -264,7 +266,7 @@ class PatroniRunTest implements Patroni {
 
   /** Patroni answered too late, or the way there broke. */
   @Test
-  void whatTheServersShowCountsMoreThanTheAnswer() throws InterruptedException {
+  void observedStateOverridesTheResponse() throws InterruptedException {
     room.seen = TestCluster.dead();
     answer = new Answer(false, true, "no answer within 90 s");
     onOrder = this::betaLeads;
@@ -278,7 +280,7 @@ class PatroniRunTest implements Patroni {
 
   /** Patroni switched over by itself, and the new primary is about to be published. */
   @Test
-  void whoFollowsANodeOfItsOwnClusterIsNotWithdrawn() throws InterruptedException {
+  void doesNotWithdrawForAnUpstreamInTheSameCluster() throws InterruptedException {
     room.seen.writes("beta", 1100, 2).streams("alpha", 1100, 2, "beta");
 
     supervisor().consider();
@@ -287,7 +289,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void anOrderWithoutAnAnswerWasNotCarriedOutWhereAnotherLeads() throws InterruptedException {
+  void unansweredRequestFailsIfAnotherNodeIsPromoted() throws InterruptedException {
     answer = new Answer(false, true, "no answer within 90 s");
     onOrder =
         () ->
@@ -304,7 +306,7 @@ class PatroniRunTest implements Patroni {
 
   /** Patroni took 20 s to stop alpha, in which clients still wrote. */
   @Test
-  void theOutageIsCountedFromWhenTheOldPrimaryTookNoMoreWrites() throws InterruptedException {
+  void measuresTheOutageFromWhenWritesStopped() throws InterruptedException {
     room.passes(Duration.ofSeconds(-80)); // so that alpha is seen to refuse when it does
     time.after(20, () -> room.seen.refuses("alpha"));
     time.after(23, this::betaLeads);
@@ -320,7 +322,7 @@ class PatroniRunTest implements Patroni {
   /** A receiver on the old timeline has yet to get to the new primary's. */
   @ParameterizedTest
   @ValueSource(strings = {"alpha", "gamma"})
-  void aSwitchoverEndsWhenAllStreamOnTheNewTimeline(String last) throws InterruptedException {
+  void switchoverCompletesWhenAllStandbysStream(String last) throws InterruptedException {
     onOrder =
         () -> {
           betaLeads();
@@ -337,7 +339,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void aFailoverDoesNotWaitForThePrimaryThatWasLost() throws InterruptedException {
+  void failoverDoesNotWaitForTheFailedPrimary() throws InterruptedException {
     room.seen = TestCluster.dead();
     onOrder = () -> room.seen.writes("beta", 1100, 2).streams("gamma", 1100, 2, "beta");
 
@@ -351,7 +353,7 @@ class PatroniRunTest implements Patroni {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whoDoesNotStreamAMinuteLaterIsToldAsMissing(boolean answered) throws InterruptedException {
+  void reportsAStandbyMissingAfterAMinute(boolean answered) throws InterruptedException {
     answer = new Answer(answered, true, "whatever it says");
     onOrder =
         () -> {
@@ -369,7 +371,7 @@ class PatroniRunTest implements Patroni {
   }
 
   @Test
-  void whoStreamsIsNotMissingWithOneThatDoesNot() throws InterruptedException {
+  void reportsOnlyNonStreamingStandbysAsMissing() throws InterruptedException {
     onOrder =
         () -> {
           betaLeads();
@@ -385,7 +387,7 @@ class PatroniRunTest implements Patroni {
 
   /** The incident could not be recorded at first, and somebody has to end it. */
   @Test
-  void whereNobodyTakesWritesInTheEndTheIncidentStaysOpen() throws InterruptedException {
+  void incidentStaysOpenWithoutAWritableNode() throws InterruptedException {
     room.records.down.add("opened");
     answer = new Answer(false, true, "Switchover failed");
     onOrder =

@@ -54,7 +54,7 @@ class RejoinerTest {
   }
 
   @Test
-  void anOldPrimaryThatIsGoneIsMadeAStandby() throws LedgerException {
+  void rejoinsAStoppedFormerPrimary() throws LedgerException {
     leftOver(false);
 
     tendFromTheStart();
@@ -80,7 +80,7 @@ class RejoinerTest {
   /** By another name no commit would count it, and none be confirmed where it is needed. */
   @ParameterizedTest(name = "{0}, was {1}")
   @MethodSource("namesInTheSetting")
-  void itComesBackByTheNameThatCommitsWaitFor(String setting, String streamedAs, String comesAs)
+  void usesTheSynchronousStandbyName(String setting, String streamedAs, String comesAs)
       throws LedgerException {
     room.seen =
         TestCluster.healthy()
@@ -98,7 +98,7 @@ class RejoinerTest {
 
   /** As pg_a is called in the inventory, which takes no underscores. */
   @Test
-  void commitsMayWaitForItsNameWithAnUnderscore() {
+  void acceptsAStandbyNameWithAnUnderscore() {
     ClusterObservations seen =
         TestCluster.healthy()
             .joined("pg-a")
@@ -112,7 +112,7 @@ class RejoinerTest {
   }
 
   @Test
-  void theFirstWritesOnTheNewPrimaryHaveASecondForThemselves() throws LedgerException {
+  void waitsOneSecondBeforeRejoining() throws LedgerException {
     leftOver(false);
     rejoiner.tend();
     room.passes(Duration.ofSeconds(1).minusNanos(1));
@@ -126,7 +126,7 @@ class RejoinerTest {
 
   /** Its password was changed, and this observer was started since: it never saw alpha write. */
   @Test
-  void anOldPrimaryThatIsUpAndLetsUsNotInMayTakeWrites() throws LedgerException {
+  void treatsARejectingFormerPrimaryAsUnfenced() throws LedgerException {
     room.seen = failedOver().fails("alpha", FailureKind.AUTHENTICATION);
     leftOver(false);
 
@@ -138,7 +138,7 @@ class RejoinerTest {
   }
 
   @Test
-  void alsoAnObserverThatDoesNotLeadKnowsWhoWasThePrimary() throws LedgerException {
+  void nonLeaderAlsoTracksFormerPrimaries() throws LedgerException {
     leftOver(false);
     room.records.own = 2;
 
@@ -162,7 +162,7 @@ class RejoinerTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("reasonsToLeaveItAlone")
-  void itIsLeftAloneWhile(String reason, TestCluster cluster) throws LedgerException {
+  void skipsTheRejoinWhenItIsNotAllowed(String reason, TestCluster cluster) throws LedgerException {
     leftOver(false);
     room.seen = cluster;
 
@@ -174,7 +174,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whoDoesNotLeadOrKnowsNothingOfTheClusterDoesNothing() throws LedgerException {
+  void doesNothingWithoutLeadershipOrObservations() throws LedgerException {
     leftOver(false);
     room.records.own = 2;
     tendFromTheStart();
@@ -187,7 +187,7 @@ class RejoinerTest {
 
   /** A failover has begun or ended since it was seen, and may have cut it. */
   @Test
-  void whatWasSeenInAnEarlierTermIsNoReasonToTouchIt() throws LedgerException {
+  void ignoresObservationsOfAnEarlierTerm() throws LedgerException {
     room.records.leftovers.add(
         new Leftover(
             new UUID(0, 7),
@@ -206,7 +206,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whileAFailoverRunsNoneIsBegun() throws LedgerException {
+  void doesNotStartDuringAFailover() throws LedgerException {
     leftOver(false);
     situation.failoverBegan(room.seen.cluster().id());
     tendFromTheStart();
@@ -220,7 +220,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whoIsWorkedOnIsKnownToWhoeverBeginsAFailover() throws LedgerException {
+  void registersTheNodeWhileTheCommandRuns() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     assertThat(situation.workedOn()).containsExactly(room.seen.node("alpha").id());
@@ -231,7 +231,7 @@ class RejoinerTest {
 
   /** What a command waits for, or whether it ever returns, is no reason to leave the node out. */
   @Test
-  void whoStreamsAgainIsWorkedOnNoMoreAlthoughTheCommandRuns() throws LedgerException {
+  void deregistersAStreamingNodeBeforeTheCommandEnds() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
 
@@ -253,7 +253,7 @@ class RejoinerTest {
   }
 
   @Test
-  void aNodeThatWasRemovedFromTheClusterIsForgotten() throws LedgerException {
+  void ignoresARemovedNode() throws LedgerException {
     room.leftOver(INCIDENT, new NodeId(new UUID(7, 7)), false, false);
 
     tendFromTheStart();
@@ -262,7 +262,7 @@ class RejoinerTest {
   }
 
   @Test
-  void oneTryEndsBeforeTheNextBeginsAndEachIsLaterThanTheLast() throws LedgerException {
+  void retriesSequentiallyWithBackoff() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     room.passes(Duration.ofHours(1));
@@ -287,7 +287,7 @@ class RejoinerTest {
   @EnumSource(
       value = FailureKind.class,
       names = {"STARTING_UP", "STARTING_OR_STOPPING"})
-  void whomTheCommandHasStartedIsLeftAloneHoweverLongItReplays(FailureKind starts)
+  void doesNotRetryWhileTheStandbyReplays(FailureKind starts)
       throws LedgerException {
     leftOver(false);
     room.passes(Duration.ofMinutes(-1)); // before alpha is restarted
@@ -316,7 +316,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whoHasReplayedAllItHoldsAndDoesNotFollowIsMadeAStandbyAnew() throws LedgerException {
+  void retriesWhenReplayEndsWithoutStreaming() throws LedgerException {
     leftOver(false);
     room.passes(Duration.ofMinutes(-1)); // before alpha is restarted
     tendFromTheStart();
@@ -331,7 +331,7 @@ class RejoinerTest {
 
   /** Nobody leads it to another one by SQL before it is consistent. */
   @Test
-  void whoStartsTowardsAPrimaryThatIsReplacedIsMadeAStandbyAnew() throws LedgerException {
+  void retriesWhenThePrimaryChanges() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     endLast(false);
@@ -346,7 +346,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whoeverHasTakenItsAddressIsLeftAlone() throws LedgerException {
+  void ignoresAnotherClustersServer() throws LedgerException {
     leftOver(false);
     room.seen = failedOver().stranger("alpha", 1100);
 
@@ -357,7 +357,7 @@ class RejoinerTest {
   }
 
   @Test
-  void anotherDatabaseAtItsAddressDoesNotEndTheWorkOnIt() throws LedgerException {
+  void anotherClustersServerDoesNotCompleteTheRejoin() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     room.seen = failedOver().stranger("alpha", 1100);
@@ -369,7 +369,7 @@ class RejoinerTest {
 
   /** Its crash recovery ends with writes that nobody needs. */
   @Test
-  void anOldPrimaryThatStartsByItselfIsNotWaitedFor() throws LedgerException {
+  void doesNotWaitForAFormerPrimaryThatRestartsItself() throws LedgerException {
     leftOver(false);
     room.seen = failedOver().fails("alpha", FailureKind.STARTING_UP);
 
@@ -380,7 +380,7 @@ class RejoinerTest {
 
   /** Somebody promoted beta by hand, or named it, and the rows of alpha are on alpha alone. */
   @Test
-  void whoWasFencedWithoutAFailoverIsLeftToPeople() throws LedgerException {
+  void leavesANodeFencedWithoutAFailoverToAnOperator() throws LedgerException {
     fenced();
     tendFromTheStart();
     room.passes(Duration.ofHours(1));
@@ -408,7 +408,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whatCameOfItIsTold() throws LedgerException {
+  void recordsTheCommandResult() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     ends.getLast().accept(new RejoinAction.Result(false, "no space left"));
@@ -426,7 +426,7 @@ class RejoinerTest {
   }
 
   @Test
-  void withoutACommandPeopleAreToldWhatToDoNowAndThen() throws LedgerException {
+  void repeatsManualStepsWhenNoCommandIsConfigured() throws LedgerException {
     leftOver(false);
     Rejoiner without = rejoiner(Optional.empty());
     without.tend();
@@ -443,7 +443,7 @@ class RejoinerTest {
   }
 
   @Test
-  void anOldPrimaryThatStreamsOnTheNewTimelineHasRejoined() throws LedgerException {
+  void streamingOnTheNewTimelineCompletesTheRejoin() throws LedgerException {
     leftOver(false);
     room.seen = failedOver().streams("alpha", 1100, 2, "beta");
 
@@ -456,7 +456,7 @@ class RejoinerTest {
 
   /** As the inventory was read between the claim of a failover and its publication. */
   @Test
-  void whoIsThePrimaryInAnOldViewOfTheSameTermHasNotComeBack() throws LedgerException {
+  void staleViewOfThePrimaryDoesNotCompleteTheRejoin() throws LedgerException {
     leftOver(false);
     room.seen = failedOver().published("alpha");
 
@@ -468,7 +468,7 @@ class RejoinerTest {
 
   /** Its failover's incident ended with the old primary: it is told by itself. */
   @Test
-  void oneThatWasPassedOverIsMadeAStandbyBesideTheOldPrimary() throws LedgerException {
+  void alsoRejoinsANodeThatFailedAfterPromotion() throws LedgerException {
     leftOver(false);
     room.leftOver(INCIDENT, room.seen.node("gamma").id(), true, false);
     room.seen = failedOver().refuses("alpha").refuses("gamma");
@@ -483,7 +483,7 @@ class RejoinerTest {
   }
 
   @Test
-  void oneThatStreamsOnTheOldTimelineHasNot() throws LedgerException {
+  void streamingOnTheOldTimelineDoesNotCompleteTheRejoin() throws LedgerException {
     leftOver(false);
     room.seen = failedOver().streams("alpha", 1100, 1, "beta");
 
@@ -494,7 +494,7 @@ class RejoinerTest {
   }
 
   @Test
-  void oneThatLeadsAgainIsLookedAfterNoMore() throws LedgerException {
+  void stopsWhenTheNodeIsThePrimaryAgain() throws LedgerException {
     room.seen = TestCluster.healthy();
     leftOver(false);
 
@@ -506,7 +506,7 @@ class RejoinerTest {
 
   /** In a cluster of two the old primary is the standby that commits wait for. */
   @Test
-  void whereCommitsAwaitItTheyAreToldToBeAcknowledgedOnceTheyAre() throws LedgerException {
+  void recordsWritableOnceTheAwaitedStandbyIsSynchronous() throws LedgerException {
     leftOver(true);
     room.seen = failedOver().streams("alpha", 1100, 2, "beta").sends("beta", 2, "alpha", "async");
     rejoiner.tend();
@@ -519,7 +519,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whatAnotherHasToldAlreadyIsNotToldAgain() throws LedgerException {
+  void doesNotRecordARejoinTwice() throws LedgerException {
     leftOver(false);
     room.records.firstToSay = false;
     room.seen = failedOver().streams("alpha", 1100, 2, "beta");
@@ -530,7 +530,7 @@ class RejoinerTest {
   }
 
   @Test
-  void onceItHasRejoinedTheNextTryNeedNotWait() throws LedgerException {
+  void rejoinResetsTheBackoff() throws LedgerException {
     leftOver(false);
     tendFromTheStart();
     endLast(true);
@@ -545,7 +545,7 @@ class RejoinerTest {
 
   /** The old primary came back first, and fed it what the new one never had. */
   @Test
-  void aStandbyThatWentOnWithTheOldPrimaryIsMadeAnewAsThatOneIs() throws LedgerException {
+  void rebuildsADivergedStandby() throws LedgerException {
     room.seen = wentOn();
 
     tendFromTheStart();
@@ -561,7 +561,7 @@ class RejoinerTest {
   }
 
   @Test
-  void withoutACommandPeopleAreToldOnWhichHostTheStandbyIsToBeMadeAnew() throws LedgerException {
+  void manualStepsNameTheStandbysHost() throws LedgerException {
     room.seen = wentOn();
     Rejoiner without = rejoiner(Optional.empty());
     without.tend();
@@ -575,7 +575,7 @@ class RejoinerTest {
 
   /** Another observer's failover may have cut it; the others have their turn all the same. */
   @Test
-  void aStandbyWhoseClusterHasChangedIsLeftAlone() throws LedgerException {
+  void skipsAStandbyWhenTheClusterChanged() throws LedgerException {
     room.seen = wentOn();
     room.records.changed = true;
 
@@ -586,7 +586,7 @@ class RejoinerTest {
 
   /** The old primary is gone, and what it acknowledged last may be on that standby alone. */
   @Test
-  void aStandbyThatMayHoldTheOnlyCopyOfRowsIsLeftToPeople() throws LedgerException {
+  void leavesAStandbyWithUniqueRowsToAnOperator() throws LedgerException {
     room.seen = wentOn().refuses("alpha");
     tendFromTheStart();
     room.passes(Duration.ofHours(1));
@@ -600,7 +600,7 @@ class RejoinerTest {
   }
 
   @Test
-  void whereTheFailoverLostNothingItNeedNotWaitForTheOldPrimary() throws LedgerException {
+  void rebuildsWithoutTheFormerPrimaryAfterALosslessFailover() throws LedgerException {
     room.seen = wentOn().refuses("alpha");
     room.records.leftWhole.add(1);
 

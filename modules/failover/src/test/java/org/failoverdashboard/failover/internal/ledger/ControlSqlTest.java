@@ -17,7 +17,7 @@ class ControlSqlTest {
     "55P03, The control database does not answer now.",
     "23505, The control database refused it: ERROR: duplicate key",
   })
-  void onlyWhatIsAwayIsSaidToBe(@Nullable String state, String said) {
+  void distinguishesOutagesFromRejectedStatements(@Nullable String state, String said) {
     SQLException failure = new SQLException("ERROR: duplicate key\n  Detail: (7)", state);
 
     assertThat(ControlSql.unavailable(failure)).hasMessage(said).hasCause(failure);

@@ -54,7 +54,7 @@ final class JdbcLedgerIT extends TwoObservers {
       """;
 
   @Test
-  void oneObserverLeadsUntilItLetsGo() throws SQLException {
+  void oneInstanceLeadsUntilItReleasesTheLease() throws SQLException {
     second.renew();
     assertThat(first.leading()).isTrue();
     assertThat(second.leading()).isFalse();
@@ -69,7 +69,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** Its holder is gone, and the database's clock was set back since. */
   @Test
-  void aLeaseThatWouldLastForHoursIsTaken() throws SQLException {
+  void takesOverAnImpossiblyLongLease() throws SQLException {
     control.execute("update lease set expires_at = expires_at + interval '1 hour'");
 
     second.renew();
@@ -79,7 +79,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** As with another secret key than the one that the passwords were stored with. */
   @Test
-  void anObserverThatCanSignInToNoServerLeavesItToOthersToLead() throws SQLException {
+  void instanceWithoutPasswordsYieldsLeadership() throws SQLException {
     AtomicBoolean opens = new AtomicBoolean();
     AtomicBoolean sees = new AtomicBoolean();
     Candidacy candidacy = new Candidacy(first, new Keyed(electorate().cluster(), opens), sees::get);
@@ -101,7 +101,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void ofTwoClaimsOnOneTermOneGetsThrough() throws LedgerException {
+  void onlyOneClaimPerTermSucceeds() throws LedgerException {
     Claim claim = claim(first);
 
     assertThat(claim.term()).isEqualTo(1);
@@ -112,7 +112,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** Nothing is tried on the servers meanwhile. */
   @Test
-  void everyObserverKnowsOfAFailoverThatIsUnderWay() throws SQLException, LedgerException {
+  void everyInstanceSeesARunningFailover() throws SQLException, LedgerException {
     Titles titles = new Titles(database, (_, _) -> {});
     Claim claim = claim(first);
     titles.read();
@@ -125,7 +125,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aClusterIsTakenOverWithItsEventOrNotAtAll() {
+  void takeoverIsAtomicWithItsEvent() {
     Titles titles =
         new Titles(
             database,
@@ -150,7 +150,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoDoesNotLeadClaimsNothing() throws SQLException {
+  void nonLeaderCannotClaim() throws SQLException {
     second.renew();
 
     assertRefused(() -> claim(second));
@@ -158,7 +158,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aPausedClusterIsNotClaimed() throws SQLException {
+  void pausedClusterCannotBeClaimed() throws SQLException {
     control.execute("update cluster set paused = true");
 
     assertRefused(() -> claim(first));
@@ -166,7 +166,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoHasLostTheLeaseRecordsNothingMore() throws SQLException, LedgerException {
+  void rejectsWritesAfterLosingTheLease() throws SQLException, LedgerException {
     Claim claim = claim(first);
     control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
     second.renew();
@@ -181,7 +181,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoCarriesOnJudgesByTheSame() throws LedgerException, SQLException {
+  void nextLeaderReadsTheSameTopology() throws LedgerException, SQLException {
     Electorate seen = electorate();
     Electorate ordered =
         new Electorate(
@@ -215,7 +215,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoCarriesOnReadsHowFarItCame() throws LedgerException {
+  void nextLeaderReadsTheProgress() throws LedgerException {
     Claim claim = claim(first);
     ledger(first).intendCut(claim, Map.of(heir, "host=old"));
     ledger(first).intendCut(claim, Map.of(heir, ""));
@@ -228,7 +228,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aPublishedPrimaryStandsInTheInventoryAndAnEndedFailoverTakesNoMore() throws LedgerException {
+  void publishesToTheInventoryAndRejectsWritesAfterTheEnd() throws LedgerException {
     Claim claim = claim(first);
 
     ledger(first).publish(claim, heir, true);
@@ -240,7 +240,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aTimelineIsLeftWholeWhereItsFailoverLostNothingForCertain() throws LedgerException {
+  void listsTimelinesEndedByALosslessFailover() throws LedgerException {
     Claim claim = claim(first);
     ledger(first).publish(claim, heir, false);
     ledger(first).publish(claim, heir, true);
@@ -253,7 +253,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aRehearsalAsksEverythingAndRecordsNothing() throws LedgerException {
+  void dryRunStoresNothing() throws LedgerException {
     ledger(first).rehearse(first.token());
 
     assertThat(number("select count(*) from failover")).isZero();
@@ -262,7 +262,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** Scenario 18: it leads again when it wakes, and another was the leader meanwhile. */
   @Test
-  void whoLeadsAgainUnderANewTokenRecordsNothingForAnOldClaim()
+  void rejectsAnOldClaimAfterRegainingTheLease()
       throws SQLException, LedgerException {
     Claim claim = claim(first);
     control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
@@ -279,7 +279,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aSecondFailoverBesideARunningOneIsNotOursToBegin() throws LedgerException, SQLException {
+  void rejectsASecondConcurrentFailover() throws LedgerException, SQLException {
     claim(first);
     control.execute("update cluster set term = 0");
 
@@ -287,7 +287,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aStrayIsFencedOnlyWhileTheClusterIsAsItWasDecidedOn() throws SQLException, LedgerException {
+  void rejectsAFenceIntentAfterTheClusterChanged() throws SQLException, LedgerException {
     control.execute("update cluster set primary_node = '" + heir.id() + "'");
     ledger(first).intendFence(cluster(), old, first.token());
     ledger(first).intendFence(cluster(), old, first.token());
@@ -303,7 +303,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void votesAboutOneNodeAreNoVotesAboutAnother() throws LedgerException {
+  void keepsVotesSeparatePerNode() throws LedgerException {
     Diagnosis dead = new Diagnosis(Diagnosis.Kind.PRIMARY_DEAD, old.id(), "it is dead");
     Votes here = new Votes(database, "here");
     Votes there = new Votes(database, "there");
@@ -314,7 +314,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void anIncidentIsOpenUntilItIsEnded() throws LedgerException {
+  void listsAnIncidentUntilItIsClosed() throws LedgerException {
     ToldIncident told = new ToldIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
     ledger(first).opened(told);
     ledger(first).opened(told);
@@ -326,7 +326,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** The lease has to be renewed meanwhile, and somebody told. */
   @Test
-  void clustersThatFailTogetherTakeFewConnections() throws SQLException, InterruptedException {
+  void limitsConnectionsForSimultaneousIncidents() throws SQLException, InterruptedException {
     JdbcLedger ledger = ledger(first);
     ToldIncident told = new ToldIncident(new UUID(0, 5), new ClusterId(CLUSTER), "old");
     List<Thread> telling = new ArrayList<>();
@@ -361,7 +361,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whichClustersFailOverIsKnownToEveryObserver() throws LedgerException {
+  void everyInstanceSeesWhichClustersAreFailingOver() throws LedgerException {
     Claim claim = claim(first);
     assertThat(ledger(second).failingOver()).containsExactly(new ClusterId(CLUSTER));
 
@@ -372,7 +372,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whomARunningFailoverPromotesIsKnownToEveryObserver() throws LedgerException {
+  void everyInstanceSeesThePromotionTarget() throws LedgerException {
     Claim claim = claim(first);
     assertThat(ledger(second).promoting()).isEmpty();
 
@@ -383,7 +383,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void anOldPrimaryThatCommitsWaitForIsKnownAsSuch() throws LedgerException {
+  void marksAFormerPrimaryThatCommitsAwait() throws LedgerException {
     Claim claim = claim(first);
     ledger(first).intend(claim, Map.of(Step.FENCE, List.of(old)));
     assertThat(ledger(second).progress(claim).fencing()).isTrue();
@@ -397,7 +397,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoWasPromotedAndPassedOverIsLeftUntilItHasRejoined() throws LedgerException {
+  void listsAFailedPromotedNodeUntilItRejoins() throws LedgerException {
     Claim claim = claim(first);
     ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(spare)));
     ledger(first).intend(claim, Map.of(Step.PROMOTE, List.of(heir)));
@@ -417,7 +417,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** As after a promotion by hand: heir is adopted, and old comes back. */
   @Test
-  void whoWasFencedWithoutAFailoverIsLeftUntilItHasRejoined() throws LedgerException, SQLException {
+  void listsAFencedNodeUntilItRejoins() throws LedgerException, SQLException {
     control.execute("update cluster set primary_node = '" + old.id() + "'");
     JdbcLedger ledger = ledger(first);
     ledger.adopt(cluster(), heir.id(), first.token());
@@ -436,7 +436,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoWasFencedAfterItsFailoverIsLeftByThatAlone() throws LedgerException {
+  void listsAReplacedAndFencedNodeOnce() throws LedgerException {
     Claim claim = claim(first);
     JdbcLedger ledger = ledger(first);
     ledger.publish(claim, heir, true);
@@ -451,7 +451,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void failoversFitIntoTheRoomThatIsKeptForAFullDisk() throws LedgerException, SQLException {
+  void failoversFitInTheReservedDiskSpace() throws LedgerException, SQLException {
     control.execute("select make_room(100)");
     control.execute(
         "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
@@ -479,7 +479,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void withoutASecretKeyTheRehearsalFailsAndNoUpstreamIsRecorded() throws LedgerException {
+  void missingSecretKeyFailsTheDryRunAndStoresNoUpstream() throws LedgerException {
     Claim claim = claim(first);
     JdbcLedger keyless =
         new JdbcLedger(
@@ -499,7 +499,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoStillSeesAPrimaryLearnsThatAnotherLostIt() throws LedgerException, SQLException {
+  void readsAnotherInstancesSuspicion() throws LedgerException, SQLException {
     Votes here = new Votes(database, "here");
     Votes there = new Votes(database, "there");
     ClusterId orders = new ClusterId(CLUSTER);
@@ -520,7 +520,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** So it follows old as a cascade, should that come back first. */
   @Test
-  void whoWasAwayWhenItsPrimaryWasReplacedMissedItUntilItIsPointedToTheNewOne()
+  void unavailableStandbyMissedTheFailoverUntilRepointed()
       throws LedgerException {
     ClusterId orders = cluster().id();
     JdbcLedger ledger = ledger(first);
@@ -540,7 +540,7 @@ final class JdbcLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoWasTurnedByTheFailoverMissedNothing() throws LedgerException {
+  void repointedStandbyDidNotMissTheFailover() throws LedgerException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(first);
     ledger.intend(claim, Map.of(Step.REPOINT, List.of(spare)));

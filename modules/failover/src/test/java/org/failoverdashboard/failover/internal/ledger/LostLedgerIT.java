@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 final class LostLedgerIT extends TwoObservers {
   /** It failed over without its last second, or was restored. */
   @Test
-  void aTermThatTheControlDatabaseLostIsRecordedAgainAndTold()
+  void restoresAndReportsALostTerm()
       throws SQLException, LedgerException {
     Cluster known = cluster().in(7, heir.id());
 
@@ -39,7 +39,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** Its standby took its place, and had not received the last second. */
   @Test
-  void aTermThatTheControlDatabaseLostIsRecordedAgain() throws LedgerException, SQLException {
+  void restoresALostTerm() throws LedgerException, SQLException {
     Cluster known = cluster().in(3, heir.id());
     second.renew();
     assertRefused(() -> ledger(second).intendFence(known, old, second.token()));
@@ -54,7 +54,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** A cluster that was switched away from has a term and no primary. */
   @Test
-  void aTermWithoutAPrimaryIsRecordedAgainToo() throws LedgerException, SQLException {
+  void restoresATermWithoutAPrimary() throws LedgerException, SQLException {
     ledger(first).adopt(cluster().in(3, null), heir.id(), first.token());
 
     assertThat(number("select term from cluster where primary_node = '" + heir.id() + "'"))
@@ -62,7 +62,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void aFailoverThatTheControlDatabaseLostIsRecordedAgain() throws LedgerException, SQLException {
+  void restoresALostFailover() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(ledger, first);
     ledger.intendCut(claim, Map.of(heir, "host=old"));
@@ -81,7 +81,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whatAStandbyStreamedFromIsKnownWithoutTheFailoverThatCutIt()
+  void upstreamSurvivesALostFailover()
       throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(ledger, first);
@@ -97,7 +97,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whatEndedIsRecordedAgainAsEnded() throws LedgerException, SQLException {
+  void restoresAnEndedFailoverAsEnded() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(ledger, first);
     ledger.publish(claim, heir, true);
@@ -114,7 +114,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** The inventory has read meanwhile that the old primary is published in that term. */
   @Test
-  void anEndThatAloneIsLostIsRecordedAgain() throws LedgerException, SQLException {
+  void restoresALostEndRecord() throws LedgerException, SQLException {
     List<NodeId> published = new ArrayList<>();
     JdbcLedger ledger =
         ledger(
@@ -139,7 +139,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whoGoesOnWithItReadsTheStepsThatWereLost() throws LedgerException, SQLException {
+  void restoresLostStepsBeforeResuming() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first, new FixedInventory(cluster().in(1, old.id())));
     Claim claim = claim(ledger, first);
     ledger.intendCut(claim, Map.of(heir, "host=old"));
@@ -156,7 +156,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** Else the old primary would stay published in its term. */
   @Test
-  void oneWhosePublicationIsLostIsNotCompleted() throws LedgerException, SQLException {
+  void doesNotCompleteWhenThePublicationIsLost() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first, new FixedInventory(cluster()));
     Claim claim = claim(ledger, first);
     ledger.publish(claim, heir, true);
@@ -169,7 +169,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** That one may have promoted another node. */
   @Test
-  void whatAnotherObserverWentOnWithIsNotRecordedAgain() throws LedgerException, SQLException {
+  void doesNotRestoreAFailoverResumedElsewhere() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first, new FixedInventory(cluster()));
     Claim claim = claim(ledger, first);
     ledger.publish(claim, heir, true);
@@ -189,7 +189,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whatIsLostWithTheLastRenewalsOfTheLeaseIsRecordedAfterTheNext()
+  void restoresAfterRenewingALostLease()
       throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     claim(ledger, first);
@@ -208,7 +208,7 @@ final class LostLedgerIT extends TwoObservers {
 
   /** People read it on the page of the incident. */
   @Test
-  void whyStepsCannotBeRecordedIsToldWithoutTheStatement() throws LedgerException {
+  void stepErrorOmitsTheSqlStatement() throws LedgerException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(ledger, first);
     database.setOptions("-c default_transaction_read_only=on");
@@ -226,7 +226,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void whatTheClusterWentOnWithoutStaysLost() throws LedgerException, SQLException {
+  void doesNotRestoreASupersededFailover() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     claim(ledger, first);
     control.execute("delete from failover");

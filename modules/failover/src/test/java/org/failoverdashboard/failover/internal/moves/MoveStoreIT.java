@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** On a real control database: what becomes of a move is known from its rows alone. */
 class MoveStoreIT extends ThreeClusters {
   @Test
-  void aClusterWaitsMovesAndHasMovedOrIsLeftBehind() throws SQLException {
+  void derivesEachClustersStateFromItsOperation() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     assertThat(states(id)).containsExactly(State.WAITING, State.WAITING, State.WAITING);
 
@@ -45,7 +45,7 @@ class MoveStoreIT extends ThreeClusters {
 
   /** Patroni, or a failover, took the other standby of the same region. */
   @Test
-  void aPrimaryThatIsElsewhereInTheRegionHasNotLeftIt() throws SQLException {
+  void primaryOnAnotherNodeInTheRegionHasNotMoved() throws SQLException {
     UUID other = new UUID(4, 1);
     neighbour(other);
     UUID id = record(entry(Kind.EVACUATE, null));
@@ -64,7 +64,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void whatBecameOfItStaysOnRecordUntilItIsTriedAgain() throws SQLException {
+  void keepsTheResultUntilARetry() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     order(id, 1, "'REFUSED'");
     primary(2, away(2));
@@ -82,7 +82,7 @@ class MoveStoreIT extends ThreeClusters {
 
   /** Its target died in the first, which took its writers away. */
   @Test
-  void everyTryIsKnownByItsIncident() throws SQLException {
+  void listsTheIncidentOfEveryAttempt() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     order(id, 1, "'ABANDONED'");
     execute("update operation set incident_id = '%s'".formatted(new UUID(6, 1)));
@@ -99,7 +99,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void aPrimaryThatWasLostOnTheWayHasMovedWithItsIncident() throws SQLException {
+  void unplannedFailoverCountsAsMoved() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     order(id, 2, "'REFUSED'");
     lose(1);
@@ -115,7 +115,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void whoeverWaitsOrStaysSaysWhy() throws SQLException {
+  void explainsWhyAClusterHasNotMoved() throws SQLException {
     UUID id = record(entry(Kind.RETURN, null));
     primary(1, away(1));
     primary(2, away(2));
@@ -139,7 +139,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void aRegionIsClosedOnceAndUntilItIsBroughtHome() throws SQLException {
+  void regionStaysClosedUntilFailback() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
 
     assertThat(store.closed()).containsExactly("eu");
@@ -159,7 +159,7 @@ class MoveStoreIT extends ThreeClusters {
 
   /** It was held, and brought home before it had ended. */
   @Test
-  void aMoveThatIsTurnedRoundKeepsWhatBecameOfEachCluster() throws SQLException {
+  void reversedMoveKeepsItsResults() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     primary(1, away(1));
 
@@ -177,7 +177,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void aSwitchoverThatBeganLongAgoHangs() throws SQLException {
+  void marksAnOverdueSwitchoverAsHung() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     order(id, 1, "null");
     execute(
@@ -194,7 +194,7 @@ class MoveStoreIT extends ThreeClusters {
 
   /** There is no failover of it. */
   @Test
-  void whatPatroniCarriesOutHasItsIncidentAndItsBeginAndMayHang() throws SQLException {
+  void tracksAPatroniSwitchover() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, null));
     order(id, 1, "null");
     UUID incident = new UUID(5, 1);
@@ -216,7 +216,7 @@ class MoveStoreIT extends ThreeClusters {
   }
 
   @Test
-  void theSameKeyIsTheSameMove() throws SQLException {
+  void sameKeyReturnsTheSameMove() throws SQLException {
     UUID id = record(entry(Kind.EVACUATE, "key"));
 
     assertThat(record(entry(Kind.EVACUATE, "key"))).isEqualTo(id);

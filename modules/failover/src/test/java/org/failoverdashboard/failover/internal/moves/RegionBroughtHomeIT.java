@@ -21,11 +21,13 @@ import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Clusters come home to a region that was emptied. */
+/**
+ * Tests failback to an evacuated region.
+ */
 @Tag("slow")
 final class RegionBroughtHomeIT extends MovedClusters {
   @Test
-  void aClusterComesHomeOnceItsOldPrimaryHasCaughtUp() throws SQLException {
+  void failsBackOnceTheFormerPrimaryHasCaughtUp() throws SQLException {
     empty();
     silent.addAll(List.of(home(2), home(3)));
     lags.put(home(1), 17L << 20);
@@ -40,7 +42,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
   }
 
   @Test
-  void aServerThatStaysAwayKeepsNobodyFromAnotherTry() throws SQLException {
+  void unavailableServerDoesNotBlockOtherRetries() throws SQLException {
     empty();
     silent.addAll(List.of(home(2), home(3)));
     UUID id = begin(Kind.RETURN);
@@ -56,7 +58,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** One whose home stays away keeps the move open for as long as it likes. */
   @Test
-  void whoeverCameHomeMayLeaveAgainThoughTheMoveGoesOn() throws SQLException {
+  void ignoresAClusterThatLeavesAgainAfterFailback() throws SQLException {
     empty();
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
@@ -76,7 +78,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
    * The region it had been moved to is lost, and the rules take another standby than the old one.
    */
   @Test
-  void whoeverIsAtHomeOnAnotherNodeIsNotSwitchedOverOnceMore() throws SQLException {
+  void skipsAClusterAlreadyInItsRegion() throws SQLException {
     UUID second = new UUID(4, 1);
     neighbour(second);
     empty();
@@ -93,7 +95,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Its clients stand in the region that it left, not in the other one. */
   @Test
-  void whoeverIsInAnotherRegionOfTheFailureDomainIsNotAtHome() throws SQLException {
+  void anotherRegionOfTheDomainDoesNotCountAsFailedBack() throws SQLException {
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     UUID other = new UUID(4, 1);
     node(1, other, "ap");
@@ -122,7 +124,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Its own way home is told, however often its primary is lost afterwards. */
   @Test
-  void whatBecomesOfAClusterAtHomeIsNoPartOfItsReturn() throws SQLException {
+  void excludesIncidentsAfterTheFailback() throws SQLException {
     empty();
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
@@ -138,7 +140,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
   }
 
   @Test
-  void whoeverIsPausedSaysWhyItDoesNotComeHome() throws SQLException {
+  void explainsThatAClusterIsPaused() throws SQLException {
     empty();
     UUID id = begin(Kind.RETURN);
     primary(1, home(1));
@@ -151,7 +153,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
   }
 
   @Test
-  void aMoveThatIsHeldIsEndedThoughAServerNeverReturns() throws SQLException {
+  void pausedMoveCanEndDespiteAnUnavailableServer() throws SQLException {
     empty();
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
@@ -180,7 +182,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** It left eu for ap, where it still stands. */
   @Test
-  void whoeverWaitsForItsHomeInTheNextRegionToBeEmptiedDoesNotForgetIt() throws SQLException {
+  void pendingFailbackSurvivesAnotherEvacuation() throws SQLException {
     third();
     leaves("eu", THIRD);
     leaves("ap", THIRD);
@@ -199,7 +201,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
   }
 
   @Test
-  void aFailureDomainIsEmptiedAndBroughtHomeAsOne() throws SQLException {
+  void evacuatesAndFailsBackAFailureDomain() throws SQLException {
     homeOfThird = "ap";
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     execute("update node set region_code = 'ap' where id = '%s'".formatted(home(3)));
@@ -233,7 +235,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** On its way the first cluster stood in ap. */
   @Test
-  void aFailureDomainThatWasEmptiedRegionByRegionIsBroughtHomeAsOne() throws SQLException {
+  void failsBackADomainEvacuatedRegionByRegion() throws SQLException {
     third();
     leaves("eu", THIRD);
     leaves("ap", away(1));
@@ -250,7 +252,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
    * One completes its way out, one is undone, and the rules replace the lost primary of a third.
    */
   @Test
-  void whoeverLeavesWhileTheRegionIsBroughtHomeComesBack() throws SQLException {
+  void includesAClusterThatLeavesDuringTheFailback() throws SQLException {
     UUID there = begin(Kind.EVACUATE);
     for (int number = 1; number <= 2; number++) {
       schedule.tend();
@@ -276,7 +278,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Patroni takes its time, and there is no failover of it. */
   @Test
-  void whomPatroniMovesWhileTheRegionIsBroughtHomeComesBack() throws SQLException {
+  void includesAClusterThatPatroniMovesDuringTheFailback() throws SQLException {
     UUID there = begin(Kind.EVACUATE);
     schedule.tend();
     execute("update operation set handed_over_at = clock_timestamp() - interval '31 s'");
@@ -292,7 +294,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Its servers stand in a region with another code by now. */
   @Test
-  void aRegionThatWasDeletedWhileItWasClosedIsBroughtHome() throws SQLException {
+  void failsBackADeletedRegion() throws SQLException {
     empty();
     execute("insert into region values ('eu-new', 'Eu', 0, 0, 'eu', 0)");
     execute("update node set region_code = 'eu-new' where region_code = 'eu'");
@@ -316,7 +318,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Rolling maintenance: eu is brought home, and us emptied before the servers in eu caught up. */
   @Test
-  void whoeverCameHomeSinceTheNextRegionWasEmptiedStaysThere() throws SQLException {
+  void keepsAClusterThatAlreadyReturnedToItsOwnRegion() throws SQLException {
     empty();
     lags.putAll(Map.of(home(1), 17L << 20, home(2), 17L << 20, home(3), 17L << 20));
     UUID eu = begin(Kind.RETURN);
@@ -339,7 +341,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
    * It left eu for us, and that for ap; then us is brought home first, though its server is off.
    */
   @Test
-  void theLastReturnBringsAClusterHomeAndNoOlderOneMovesItAgain() throws SQLException {
+  void onlyTheLatestFailbackMovesACluster() throws SQLException {
     third();
     leaves("eu", away(1));
     leaves("us", THIRD);
@@ -362,7 +364,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** The observer that led died in between. */
   @Test
-  void whoeverLeadsAfterADrillBringsTheRegionHomeOnce() throws SQLException {
+  void leaderFailsBackOnceAfterADrill() throws SQLException {
     practising.add(cluster(1));
     MoveService.Request drill =
         new MoveService.Request(Kind.EVACUATE, "eu", false, "x".repeat(2000), true);
@@ -392,7 +394,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
 
   /** Their old primaries were still being copied when the region was emptied to practise it. */
   @Test
-  void whoeverMayNotPractiseComesHomeAfterADrillAllTheSame() throws SQLException {
+  void drillFailbackIncludesClustersThatForbidDrills() throws SQLException {
     practising.add(cluster(2));
     atPatroni.add(cluster(2));
     empty();

@@ -17,11 +17,13 @@ import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.junit.jupiter.api.Test;
 
-/** Regions are emptied, by one switchover a cluster. */
+/**
+ * Tests region evacuation.
+ */
 final class RegionEmptiedIT extends MovedClusters {
   /** A copy of the last one's old primary would hold up its writers. */
   @Test
-  void clustersThatShareAHostMoveOneAfterTheOther() throws SQLException {
+  void movesClustersOnASharedHostSequentially() throws SQLException {
     sharing = true;
     UUID id = begin(Kind.EVACUATE);
     schedule.tend();
@@ -38,7 +40,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Each region is emptied by an order of its own. */
   @Test
-  void clustersOfTwoMovesThatShareAHostMoveOneAfterTheOther() throws SQLException {
+  void serializesASharedHostAcrossMoves() throws SQLException {
     sharing = true;
     primary(3, away(3));
     UUID eu = begin(Kind.EVACUATE);
@@ -51,7 +53,7 @@ final class RegionEmptiedIT extends MovedClusters {
   }
 
   @Test
-  void clustersWithHostsOfTheirOwnDoNotWaitForOneAnother() throws SQLException {
+  void movesClustersOnSeparateHostsConcurrently() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
     schedule.tend();
     end(1, "COMPLETED", away(1));
@@ -64,7 +66,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Its failover takes it out of the region, or leaves it to the next turn. */
   @Test
-  void whoeverIsFailedOverIsNotSwitchedOverAsWell() throws SQLException {
+  void skipsAClusterThatIsFailingOver() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
     UUID failover = new UUID(6, 1);
     failOver(failover, 1, null);
@@ -83,7 +85,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** The first cluster leaves eu for us, which is to be emptied by then. */
   @Test
-  void aRegionIsEmptyOnceWhoeverArrivedThereHasLeftAsWell() throws SQLException {
+  void includesPrimariesThatArriveDuringTheEvacuation() throws SQLException {
     UUID eu = begin(Kind.EVACUATE);
     schedule.tend();
     UUID there = operation(eu, 1);
@@ -109,7 +111,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** It was told to have left, and was brought back by a failover before the others had. */
   @Test
-  void whoeverIsBackInTheRegionLeavesItAgain() throws SQLException {
+  void movesAReturningPrimaryAgain() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
     primary(1, away(1));
     moves.hold(id, true, ANN);
@@ -124,7 +126,7 @@ final class RegionEmptiedIT extends MovedClusters {
   }
 
   @Test
-  void aMoveThatIsHeldEndsOnceAllHaveMoved() throws SQLException {
+  void pausedMoveEndsWhenAllClustersHaveMoved() throws SQLException {
     UUID id = begin(Kind.EVACUATE);
     schedule.tend();
     moves.hold(id, true, ANN);
@@ -142,7 +144,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** It would arrive after the region was told to be empty. */
   @Test
-  void aRegionIsNotEmptiedWhileAClusterIsOnItsWayThere() throws SQLException {
+  void refusesWhileAClusterIsFailingBack() throws SQLException {
     empty();
     UUID back = begin(Kind.RETURN);
     schedule.tend();
@@ -163,7 +165,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Its old primary was still away when the other region was emptied again. */
   @Test
-  void whoseHomeStaysOpenComesThereThoughAnotherRegionOfTheDomainIsEmptiedAgain()
+  void failbackToAnOpenRegionContinues()
       throws SQLException {
     homeOfThird = "ap";
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
@@ -203,7 +205,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Their old primaries were still being copied. */
   @Test
-  void whoeverWasNotHomeWhenTheRegionIsEmptiedAgainComesHomeWithTheNextReturn()
+  void unfinishedFailbackCarriesOverToTheNext()
       throws SQLException {
     empty();
     silent.addAll(List.of(home(2), home(3)));
@@ -225,7 +227,7 @@ final class RegionEmptiedIT extends MovedClusters {
   }
 
   @Test
-  void whatWouldBeRefusedIsForeseenToBe() throws SQLException {
+  void previewShowsARefusal() throws SQLException {
     assertThat(foresee(Kind.EVACUATE)).extracting(Foreseen::target).contains("us1", "us2", "us3");
 
     UUID id = begin(Kind.EVACUATE);
@@ -236,7 +238,7 @@ final class RegionEmptiedIT extends MovedClusters {
   }
 
   @Test
-  void whatPatroniWouldRefuseIsForeseenToBe() {
+  void previewShowsAPatroniRefusal() {
     atPatroni.add(cluster(2));
 
     assertThat(foresee(Kind.EVACUATE))
@@ -248,7 +250,7 @@ final class RegionEmptiedIT extends MovedClusters {
   }
 
   @Test
-  void whoeverAllowsNoDrillIsForeseenToStay() {
+  void previewShowsClustersThatForbidDrills() {
     MoveService.Request drill = new MoveService.Request(Kind.EVACUATE, "eu", false, "to see", true);
 
     assertThat(moves.foresee(drill))
@@ -258,7 +260,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** The region to which all had been moved is lost: the way out is the one that was emptied. */
   @Test
-  void whoeverWouldBeFailedOverOnceTheRegionIsOpenIsForeseenToMove() throws SQLException {
+  void previewShowsAFailoverIntoTheReopenedRegion() throws SQLException {
     empty();
     silent.add(away(1));
 

@@ -47,7 +47,7 @@ class RegionMovesTest {
     "3000 2500 6000,                           1",
     "200 200 200 200 200 200 200 200 200 200,  6"
   })
-  void asManyMoveTogetherAsWereQuickLately(String took, int atOnce) {
+  void concurrencyGrowsWithFastSwitchovers(String took, int atOnce) {
     List<Long> each =
         Arrays.stream(took.split(" ")).filter(ms -> !ms.isEmpty()).map(Long::valueOf).toList();
     List<Member> moved =
@@ -59,7 +59,7 @@ class RegionMovesTest {
 
   /** Cluster 1 is at home in eu, and was a guest in uk when that was emptied as well. */
   @Test
-  void aGuestThatWasBroughtToItsOwnHomeSinceStaysThere() {
+  void skipsAClusterThatReturnedToItsOwnRegion() {
     Home guest = home(1);
     Home own = home(2);
     Stored uk = move(Kind.EVACUATE, 2, "uk", State.MOVED, guest, own);
@@ -74,7 +74,7 @@ class RegionMovesTest {
 
   /** The servers of eu were still being copied when uk was emptied, or when both came home. */
   @Test
-  void aGuestThatAnEarlierReturnTakesHomeIsNotTakenFromThere() {
+  void skipsAClusterCoveredByAnEarlierFailback() {
     Home guest = home(1);
     Stored eu = move(Kind.EVACUATE, 1, "eu", State.MOVED, guest);
     Stored uk = move(Kind.EVACUATE, 3, "uk", State.MOVED, guest);
@@ -92,7 +92,7 @@ class RegionMovesTest {
 
   /** It is at home in uk, and only stayed in eu on its way. */
   @Test
-  void whoeverWasBroughtBackToAPlaceOnItsWayStillComesHome() {
+  void failsBackFromAnIntermediateRegion() {
     Home own = home(1);
     Stored uk = move(Kind.EVACUATE, 1, "uk", State.MOVED, own);
     Stored eu = move(Kind.EVACUATE, 2, "eu", State.MOVED, own);
@@ -102,7 +102,7 @@ class RegionMovesTest {
 
   /** It was lost there, and replaced by its neighbour. */
   @Test
-  void whoeverNeverLeftTheRegionStaysWhereItIs() {
+  void skipsAClusterThatNeverLeft() {
     Home own = home(1);
     Stored uk = move(Kind.EVACUATE, 1, "uk", State.LEFT, own);
     Row there = new Row(own, 0, true, false, false, false, uk.rows().getFirst().member());
@@ -112,7 +112,7 @@ class RegionMovesTest {
   }
 
   @Test
-  void whatWasEmptiedTogetherComesHomeTogether() {
+  void regionsEvacuatedTogetherFailBackTogether() {
     List<Stored> closing = List.of(move(Kind.EVACUATE, 1, "eu uk", State.MOVED, home(1)));
 
     assertThatThrownBy(() -> RegionMoves.away(UK, closing, closing))
@@ -125,7 +125,7 @@ class RegionMovesTest {
 
   /** Its first cluster left eu for uk, and uk for another region; the second was always in uk. */
   @Test
-  void whoeverLeftTwoRegionsOfADomainComesHomeToTheFirst() {
+  void failsBackToTheFirstEvacuatedRegion() {
     Home own = home(1);
     Home onItsWay = new Home(own.cluster(), new NodeId(new UUID(3, 1)));
     List<Stored> closing =

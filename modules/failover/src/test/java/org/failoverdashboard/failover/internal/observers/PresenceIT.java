@@ -12,7 +12,9 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On a real control database: observers know each other. */
+/**
+ * Tests instance discovery on a real control database.
+ */
 class PresenceIT extends OneCluster {
   private static final UUID FIRST_RUN = new UUID(0, 1);
   private static final UUID SECOND_RUN = new UUID(0, 2);
@@ -30,7 +32,7 @@ class PresenceIT extends OneCluster {
   }
 
   @Test
-  void eachKnowsTheOtherWithoutHavingBeenTold() throws SQLException {
+  void instancesDiscoverEachOther() throws SQLException {
     first.renew();
     second.renew();
     first.renew();
@@ -43,7 +45,7 @@ class PresenceIT extends OneCluster {
   }
 
   @Test
-  void theHolderOfTheLeaseLeads() throws SQLException {
+  void leaseHolderIsTheLeader() throws SQLException {
     new Lease(database, "second/" + SECOND_RUN, time).renew();
     first.renew();
     second.renew();
@@ -57,7 +59,7 @@ class PresenceIT extends OneCluster {
   }
 
   @Test
-  void whoLeftIsNotShownAndWhoFellSilentIsShownOlder() throws SQLException {
+  void hidesStoppedInstancesAndAgesUnresponsiveOnes() throws SQLException {
     first.renew();
     second.renew();
     control.execute(
@@ -73,7 +75,7 @@ class PresenceIT extends OneCluster {
   }
 
   @Test
-  void aRestartedObserverTakesThePlaceOfItsSilentRun() throws SQLException {
+  void restartReplacesThePreviousRun() throws SQLException {
     first.renew();
     control.execute("update observer set seen_at = seen_at - interval '11 s'");
 
@@ -84,7 +86,7 @@ class PresenceIT extends OneCluster {
   }
 
   @Test
-  void twoThatRunUnderOneNameAreBothShown() throws SQLException {
+  void listsBothInstancesWithTheSameName() throws SQLException {
     first.renew();
     Presence twin = new Presence(database, LATER_RUN, "first", null, time);
     twin.renew();

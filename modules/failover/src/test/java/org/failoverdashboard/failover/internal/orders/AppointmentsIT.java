@@ -53,7 +53,9 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A switchover at a set time is ordered once, within its window. */
+/**
+ * Tests scheduled switchovers.
+ */
 class AppointmentsIT extends LedCluster {
   private final PassingTime time = new PassingTime();
   private List<ClusterObserved> watched = List.of();
@@ -66,7 +68,7 @@ class AppointmentsIT extends LedCluster {
   private final Set<UUID> begun = new HashSet<>();
 
   @Test
-  void aSwitchoverAtASetTimeIsOrderedOnceAndNeitherEarlyNorLate() throws SQLException {
+  void submitsOnceWithinTheWindow() throws SQLException {
     AppointmentStore store = new AppointmentStore(database, history);
     UUID early = appointment(store, 10, 20);
     assertThat(store.read(AppointmentStore.OPEN).getFirst().window()).isEqualTo(Due.Window.AHEAD);
@@ -90,7 +92,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void whatWasCalledOffIsNotOrderedByWhoSawItOpen() throws SQLException {
+  void staleReadDoesNotSubmitACanceledSwitchover() throws SQLException {
     AppointmentStore store = new AppointmentStore(database, history);
     UUID id = appointment(store, -1, 20);
     assertThatThrownBy(() -> appointment(store, 30, 40))
@@ -104,7 +106,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void aSwitchoverAtASetTimeIsOrderedAgainWhenItWasRefusedWithinItsWindow()
+  void retriesARefusalWithinTheWindow()
       throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
@@ -128,7 +130,7 @@ class AppointmentsIT extends LedCluster {
 
   /** It failed over without its last second, to a standby that was behind. */
   @Test
-  void whatWasCarriedOutIsNotOrderedAgainWhenTheControlDatabaseForgetsIt()
+  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
       throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
@@ -145,7 +147,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void whatWasRefusedLastIsToldWhenTheWindowIsOver() throws SQLException, LedgerException {
+  void reportsTheLastRefusalWhenTheWindowEnds() throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     appointments.tend();
@@ -159,7 +161,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void whatWasBegunAndUndoneIsCalledOffAndTold() throws SQLException, LedgerException {
+  void cancelsAfterARollback() throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     appointments.tend();
@@ -184,7 +186,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void whatNobodyBeganIsOrderedAgainWithinItsWindowAndCalledOffAfterIt() throws SQLException {
+  void retriesAnExpiredOperationUntilTheWindowEnds() throws SQLException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     appointments.tend();
@@ -207,7 +209,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void aSwitchoverAtASetTimeIsCalledOffWhenWhoeverSetItMayOrderItNoMore() throws SQLException {
+  void cancelsWhenTheRequesterLosesPermission() throws SQLException {
     StoredAppointments appointments = appointments((_, _) -> false);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     String why = "admin, who set it, may not switch orders over any more";
@@ -222,7 +224,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void aPrimaryIsSetToGoHomeOnceANightAndNotAgainWhenThatWasCalledOff() throws SQLException {
+  void schedulesOneFailbackPerNightEvenIfCanceled() throws SQLException {
     Node home = Nodes.node(heir.id().value(), heir.name(), "home", heir.address());
     Policy policy =
         Policy.FASTEST

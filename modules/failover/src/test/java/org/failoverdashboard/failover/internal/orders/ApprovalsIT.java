@@ -42,7 +42,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On a real control database: what can lose data waits for a second person, and is told once. */
+/**
+ * Tests approvals on a real control database.
+ */
 class ApprovalsIT extends OneCluster {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOB = Actor.person("bob");
@@ -66,7 +68,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void whatCanLoseDataIsNotHandedToTheLeaderBeforeAnotherPersonApprovedIt() throws LedgerException {
+  void lossyFailoverWaitsForApproval() throws LedgerException {
     UUID id = place(ANN);
 
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
@@ -87,7 +89,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void anAnswerIsThereWithItsEventOrNotAtAll() {
+  void responseIsAtomicWithItsEvent() {
     UUID id = place(ANN);
     history = OneCluster::kill;
 
@@ -101,7 +103,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void whatLosesNothingAndWhatIsRefusedAnyhowWaitsForNobody() throws LedgerException {
+  void losslessOrRefusedFailoverNeedsNoApproval() throws LedgerException {
     loss = new Loss.None();
 
     UUID id = place(ANN);
@@ -112,7 +114,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void nobodyWhoStandsBehindAnOrderApprovesIt() {
+  void requesterCannotApprove() {
     UUID id = orders().place(failover(), new Actor("key", "deploy"), Set.of("deploy", "ann"), null);
 
     assertThat(assess(id, "ann").yours()).isTrue();
@@ -124,7 +126,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void aLossThatHasGrownIsNotApprovedUnseen() {
+  void rejectsApprovalWhenTheLossHasGrown() {
     UUID id = place(ANN);
     loss = new Loss.AtRisk(5_000, "no quorum");
 
@@ -141,7 +143,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void aLossThatBecameUnknownHasGrown() {
+  void unknownLossCountsAsGrown() {
     UUID id = place(ANN);
     loss = null;
 
@@ -153,7 +155,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void whatIsDeniedIsNotDoneAndWhoeverOrderedItMayTakeItBack() throws LedgerException {
+  void deniedOrWithdrawnRequestIsNotExecuted() throws LedgerException {
     UUID denied = place(ANN);
     approvals().deny(denied, BOB, "wait for the disk");
     UUID taken = place(ANN);
@@ -169,7 +171,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void whatNobodyAnswersExpiresAndThatIsToldOnce() throws SQLException {
+  void unansweredRequestExpiresWithOneEvent() throws SQLException {
     UUID id = place(ANN);
     control.execute("update operation set approval_until = now(), expires_at = now()");
 
@@ -186,7 +188,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void itWaitsAsLongAsThePolicySays() {
+  void expiryFollowsThePolicy() {
     Operation operation = operation(place(ANN));
 
     assertThat(Objects.requireNonNull(operation.approval()).until())
@@ -197,7 +199,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void whileOneWaitsASwitchoverIsStillTakenAndNoSecondFailoverWaitsBesideIt() {
+  void pendingApprovalAllowsASwitchoverButNoSecondFailover() {
     UUID first = place(ANN);
     Request switchover = new Request("orders", Kind.SWITCHOVER, null, List.of(), "it is back");
 
@@ -210,7 +212,7 @@ class ApprovalsIT extends OneCluster {
   }
 
   @Test
-  void anAnswerWantsAReasonAndAnOrderThatIsThere() {
+  void responseRequiresAReasonAndAnExistingOperation() {
     UUID id = place(ANN);
 
     assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, " "))

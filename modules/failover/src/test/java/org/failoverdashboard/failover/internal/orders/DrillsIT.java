@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A drill goes there and back again. */
 class DrillsIT extends LedCluster {
   @Test
-  void aDrillIsSentBackOnceWhenItsOldPrimaryStreamsAgain() throws SQLException, LedgerException {
+  void switchesBackOnceWhenTheFormerPrimaryStreams() throws SQLException, LedgerException {
     UUID there = drill();
     drills().sendBack();
     assertThat(ledger().ordered()).isEmpty();
@@ -46,7 +46,7 @@ class DrillsIT extends LedCluster {
   }
 
   @Test
-  void aDrillIsNotSentBackLateNorAfterAnotherOrderNorByWhoDoesNotLead()
+  void doesNotSwitchBackWhenLateSupersededOrNotLeader()
       throws SQLException, LedgerException {
     drill();
     control.execute(
@@ -72,7 +72,7 @@ class DrillsIT extends LedCluster {
 
   /** Its way back is ordered under another key of the same kind. */
   @Test
-  void whatARegionsDrillMovedIsNotSentBackSingly() throws SQLException, LedgerException {
+  void skipsClustersOfARegionDrill() throws SQLException, LedgerException {
     UUID move = UUID.randomUUID();
     control.execute(
         "insert into region_move (id, kind, drill, place, regions, reason, ordered_kind, ordered_by,"

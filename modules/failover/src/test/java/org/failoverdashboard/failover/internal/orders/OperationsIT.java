@@ -31,10 +31,12 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/** An order is recorded once, and carried out once or not at all. */
+/**
+ * Tests that an operation is stored once and executed at most once.
+ */
 class OperationsIT extends LedCluster {
   @Test
-  void anOrderWaitsUntilTheLeaderBeginsItAsTheSwitchoverOfItsId() throws LedgerException {
+  void operationIsPendingUntilTheLeaderClaimsIt() throws LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThat(operation(id).state()).isEqualTo(State.WAITING);
@@ -68,7 +70,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void anOrderIsThereWithItsEventOrNotAtAll() {
+  void operationIsAtomicWithItsEvent() {
     history = LedCluster::kill;
 
     assertThatThrownBy(() -> orders().place(switchover("heir", "maintenance"), ADMIN, null))
@@ -79,7 +81,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void whoeverCannotOrderAFailoverIsToldHowToHelpThemselves() {
+  void outageErrorExplainsManualFailover() {
     history = LedCluster::kill;
 
     Request failover = new Request("orders", Kind.FAILOVER, "heir", List.of(), "region lost");
@@ -91,7 +93,7 @@ class OperationsIT extends LedCluster {
 
   /** An observer that froze while it appended an event holds up orders for seconds. */
   @Test
-  void aTermIsClaimedWhileAnOrderWaitsForTheEventStore() {
+  void requestWaitingForTheEventStoreDoesNotBlockAClaim() {
     List<UUID> claimed = new ArrayList<>();
     history =
         (_, _) -> {
@@ -105,7 +107,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void anOrderWaitsForTheOneThatIsBeingRecordedAlsoByTheReleaseBefore() {
+  void serializesRequestsIncludingThePreviousReleases() {
     history =
         (_, _) -> {
           history = (_, _) -> {};
@@ -132,7 +134,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void whatWasGivenUpSaysWhy() throws LedgerException {
+  void abandonedOperationHasAReason() throws LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     ledger().abandoned(claim(id), "it did not catch up");
@@ -142,7 +144,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void anOrderIsNotCarriedOutTwice() throws LedgerException {
+  void operationIsNotExecutedTwice() throws LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
     complete(claim(id));
 
@@ -151,7 +153,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void whatIsRefusedIsNotBegunAfterwards() throws LedgerException {
+  void refusedOperationCannotStart() throws LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
@@ -163,7 +165,7 @@ class OperationsIT extends LedCluster {
 
   /** A second leader that asked again would send the primary back. */
   @Test
-  void whatWasHandedToPatroniIsGivenToNobodyElse() throws SQLException, LedgerException {
+  void handsAnOperationToPatroniOnce() throws SQLException, LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
     PlacedOrder ordered = ledger().ordered().getFirst();
     UUID incident = new UUID(0, 8);
@@ -199,7 +201,7 @@ class OperationsIT extends LedCluster {
 
   /** Whoever leads goes on with its last step, and nobody with an earlier one. */
   @Test
-  void aSwitchoverToAnotherClusterGoesOnUntilItHasEnded() throws SQLException, LedgerException {
+  void startedClusterSwitchoverDoesNotExpire() throws SQLException, LedgerException {
     UUID id = orders().place(switchover(null, "maintenance"), ADMIN, null);
     ClusterId west = new ClusterId(new UUID(0, 77));
     control.execute(
@@ -247,7 +249,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void whatHasExpiredOrWasPausedIsNotHandedToPatroni() throws SQLException, LedgerException {
+  void doesNotHandOverWhenExpiredOrPaused() throws SQLException, LedgerException {
     orders().place(switchover("heir", "maintenance"), ADMIN, null);
     PlacedOrder ordered = ledger().ordered().getFirst();
 
@@ -262,7 +264,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void anExpiredOrderIsNeverBegun() throws SQLException, LedgerException {
+  void expiredOperationCannotStart() throws SQLException, LedgerException {
     UUID id = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     control.execute("update operation set expires_at = clock_timestamp()");
@@ -274,7 +276,7 @@ class OperationsIT extends LedCluster {
 
   /** It would leave the node that has just taken over. */
   @Test
-  void aSwitchoverToAnybodyIsRefusedOnceAFailoverCameBetween() throws LedgerException {
+  void refusesAnUntargetedSwitchoverAfterAFailover() throws LedgerException {
     Claim failover = claim(new UUID(0, 9));
     UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
     ledger().publish(failover, heir, true);
@@ -292,7 +294,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void aSwitchoverToAnybodyWaitsForAFailoverThatIsGivenUp() throws LedgerException {
+  void untargetedSwitchoverProceedsAfterAnAbandonedFailover() throws LedgerException {
     Claim failover = claim(new UUID(0, 9));
     UUID anywhere = orders().place(switchover(null, "maintenance"), ADMIN, null);
     assertThat(ledger().ordered()).isEmpty();
@@ -303,7 +305,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void aSwitchoverToWhomSomebodyNamedOutlastsAFailover() throws LedgerException {
+  void targetedSwitchoverSurvivesAFailover() throws LedgerException {
     Claim failover = claim(new UUID(0, 9));
     UUID there = orders().place(switchover("heir", "maintenance"), ADMIN, null);
     complete(failover);
@@ -312,7 +314,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void theSameKeyWithTheSameOrderIsTheSameOrder() {
+  void sameKeyReturnsTheSameOperation() {
     UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
     UUID again = orders().place(switchover("heir", "maintenance"), ADMIN, "key-1");
 
@@ -324,7 +326,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void oneOrderOfAClusterWaitsAtATime() {
+  void allowsOnePendingOperationPerCluster() {
     UUID first = orders().place(switchover("heir", "maintenance"), ADMIN, null);
 
     assertThatThrownBy(() -> orders().place(switchover("heir", "again"), ADMIN, null))
@@ -333,7 +335,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void everythingThatIsWrongIsSaidAtOnce() {
+  void reportsAllViolationsAtOnce() {
     Request wrong = new Request("orders", Kind.SWITCHOVER, "nobody", List.of("cool-down"), " ");
 
     assertThatThrownBy(() -> orders().place(wrong, ADMIN, null))
@@ -354,7 +356,7 @@ class OperationsIT extends LedCluster {
   }
 
   @Test
-  void ordersAreListedFromTheNewest() throws LedgerException {
+  void listsOperationsNewestFirst() throws LedgerException {
     UUID first = orders().place(switchover("heir", "one"), ADMIN, null);
     ledger().answer(ledger().ordered().getFirst(), decision(Outcome.REFUSE), lease.token());
     UUID second = orders().place(switchover("heir", "two"), ADMIN, null);
