@@ -14,13 +14,9 @@ import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Gives a running failover the current vetoes, leadership and node health of its cluster.
- */
+/** Gives a running failover the current vetoes, leadership and node health of its cluster. */
 final class ClusterCounsel implements Counsel {
-  /**
- * Allows for other instances, which need about a second to learn which node to vote on.
- */
+  /** Allows for other instances, which need about a second to learn which node to vote on. */
   private static final Duration INQUEST = Duration.ofSeconds(5);
 
   /** How long to wait for the witnesses' answers before asking again. */
@@ -114,9 +110,7 @@ final class ClusterCounsel implements Counsel {
     };
   }
 
-  /**
- * Returns whether as many instances confirm the failure as the policy requires.
- */
+  /** Returns whether as many instances confirm the failure as the policy requires. */
   boolean agreed(ClusterObserved seen) {
     long agreeing = situation.votes(seen).stream().filter(Vote::saysDead).count();
     return agreeing >= situation.observersRequired(seen);

@@ -30,41 +30,38 @@ import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles the published primary with the servers: it adopts a new primary, fences a stray one, and restores writes.
+ * Reconciles the published primary with the servers: it adopts a new primary, fences a stray one,
+ * and restores writes.
  */
 public final class Corrections {
-  /**
- * The timeout for probing a node after a change.
- */
+  /** The timeout for probing a node after a change. */
   private static final Duration TESTIMONY = Duration.ofMillis(400);
 
-  /**
- * How long a busy server may take to apply new settings.
- */
+  /** How long a busy server may take to apply new settings. */
   private static final Duration TAKEN_UP = Duration.ofSeconds(5);
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(10);
 
   /**
- * A {@code synchronous_standby_names} value that does not identify which standby holds a commit.
- */
+   * A {@code synchronous_standby_names} value that does not identify which standby holds a commit.
+   */
   private static final String ANYBODY = "ANY 1 (*)";
 
   /**
- * A switchover promotes its target within 45 s at worst ({@link Patience}). After this time, no instance that can still reach the control database is in the middle of one.
- */
+   * A switchover promotes its target within 45 s at worst ({@link Patience}). After this time, no
+   * instance that can still reach the control database is in the middle of one.
+   */
   private static final Duration ABANDONED = Duration.ofMinutes(1);
 
-  /**
- * A gap between two decisions that restarts the wait. It is far above the normal interval.
- */
+  /** A gap between two decisions that restarts the wait. It is far above the normal interval. */
   private static final Duration BREAK = Duration.ofSeconds(10);
 
   /**
- * A period in which the primary was quiesced and the control database unavailable.
- * @param term the term of the switchover
- * @param untilNanos when this was last observed
- */
+   * A period in which the primary was quiesced and the control database unavailable.
+   *
+   * @param term the term of the switchover
+   * @param untilNanos when this was last observed
+   */
   private record Left(long term, long sinceNanos, long untilNanos) {
     Left until(long nanos) {
       return new Left(term, sinceNanos, nanos);
@@ -76,9 +73,7 @@ public final class Corrections {
   private final SupervisedCluster state;
   private final RetryTimer retry;
 
-  /**
- * The operation whose previous setting was recorded. A retry would see the changed setting.
- */
+  /** The operation whose previous setting was recorded. A retry would see the changed setting. */
   private @Nullable UUID toldAlone;
 
   private @Nullable Left left;
@@ -90,9 +85,7 @@ public final class Corrections {
     this.retry = state.retry();
   }
 
-  /**
- * Publishes the node that accepts writes, and returns whether that succeeded.
- */
+  /** Publishes the node that accepts writes, and returns whether that succeeded. */
   public boolean adopt(Snapshot snapshot, Decision decision, long token) {
     if (!means.leadership().leading() || retry.tooSoon() || decision.subject() == null) {
       return false;
@@ -101,9 +94,11 @@ public final class Corrections {
   }
 
   /**
- * Publishes the node that a user named, fences other writable nodes, and unfences the named node. The operation completes even if fencing fails; the rules report that separately.
- * @param fences false for a monitor-only cluster
- */
+   * Publishes the node that a user named, fences other writable nodes, and unfences the named node.
+   * The operation completes even if fencing fails; the rules report that separately.
+   *
+   * @param fences false for a monitor-only cluster
+   */
   void adopt(PlacedOrder ordered, Snapshot snapshot, Decision decision, boolean fences, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
@@ -135,9 +130,7 @@ public final class Corrections {
     }
   }
 
-  /**
- * Returns whether no node accepts writes, so that unfencing creates no second writer.
- */
+  /** Returns whether no node accepts writes, so that unfencing creates no second writer. */
   private boolean writesNowhere(Cluster cluster) {
     return means.watches().cluster(cluster.id()).stream()
         .map(seen -> seen.observations().nodes())
@@ -167,8 +160,9 @@ public final class Corrections {
   }
 
   /**
- * Restores writes on a quiesced primary. It probes first, because a rollback may already have done so, and starts a new term, which invalidates steps of earlier terms.
- */
+   * Restores writes on a quiesced primary. It probes first, because a rollback may already have
+   * done so, and starts a new term, which invalidates steps of earlier terms.
+   */
   void release(Snapshot snapshot, Decision decision, long token) throws InterruptedException {
     if (!means.leadership().leading()) {
       releaseUnrecorded(snapshot);
@@ -195,8 +189,10 @@ public final class Corrections {
   }
 
   /**
- * Restores writes after both the control database and the switchover's instance were lost. Every standby must stream first, which proves that none is being promoted ({@link Servers#promote}). Nothing is recorded: the next leader instance detects the rollback and ends the switchover.
- */
+   * Restores writes after both the control database and the switchover's instance were lost. Every
+   * standby must stream first, which proves that none is being promoted ({@link Servers#promote}).
+   * Nothing is recorded: the next leader instance detects the rollback and ends the switchover.
+   */
   private void releaseUnrecorded(Snapshot snapshot) throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
     OptionalLong term = termOfQuiescing(seen.cluster().id());
@@ -230,9 +226,7 @@ public final class Corrections {
     left = now.until(means.time().nanoTime());
   }
 
-  /**
- * Returns the uninterrupted period for which this switchover has left the primary quiesced.
- */
+  /** Returns the uninterrupted period for which this switchover has left the primary quiesced. */
   private Left left(long term) {
     long now = means.time().nanoTime();
     Left before = left;
@@ -241,9 +235,7 @@ public final class Corrections {
         : new Left(term, now, now);
   }
 
-  /**
- * Also checks the system identifier, because the address may now belong to another cluster.
- */
+  /** Also checks the system identifier, because the address may now belong to another cluster. */
   private static boolean isCut(NodeObservations standby, ClusterObservations seen) {
     Optional<String> database =
         seen.primary().flatMap(NodeObservations::lastKnown).map(ServerState::systemIdentifier);
@@ -276,9 +268,11 @@ public final class Corrections {
   }
 
   /**
- * Lets the primary acknowledge commits without a standby. It first sets and observes {@link #ANYBODY}, so that a failover at that moment is not considered lossless.
- * <p>The previous setting is recorded first, because a user must restore it later.
- */
+   * Lets the primary acknowledge commits without a standby. It first sets and observes {@link
+   * #ANYBODY}, so that a failover at that moment is not considered lossless.
+   *
+   * <p>The previous setting is recorded first, because a user must restore it later.
+   */
   void commitAlone(PlacedOrder ordered, Snapshot snapshot, Decision decision, long token)
       throws InterruptedException {
     ClusterObservations seen = snapshot.observations();
@@ -310,13 +304,14 @@ public final class Corrections {
     } catch (ServerException | LedgerException error) {
       means.errors().failed("disable synchronous replication", error);
       // The operation stays pending. Do not back off: the primary may have just failed, and
-// that would delay its failover.
+      // that would delay its failover.
     }
   }
 
   /**
- * Changes {@code synchronous_standby_names} and waits until a probe shows it. It stops if the primary fails, because this thread must run the failover.
- */
+   * Changes {@code synchronous_standby_names} and waits until a probe shows it. It stops if the
+   * primary fails, because this thread must run the failover.
+   */
   private void await(Cluster cluster, Node primary, String before, String names)
       throws ServerException, InterruptedException {
     means.servers().await(primary, before, names);
@@ -335,8 +330,8 @@ public final class Corrections {
   }
 
   /**
- * Returns whether the primary is quiesced for a switchover that this installation rolled back.
- */
+   * Returns whether the primary is quiesced for a switchover that this installation rolled back.
+   */
   boolean undone(ClusterId cluster) {
     OptionalLong term = termOfQuiescing(cluster);
     try {
@@ -347,18 +342,14 @@ public final class Corrections {
     }
   }
 
-  /**
- * Returns the term of the switchover that quiesced the primary, if any.
- */
+  /** Returns the term of the switchover that quiesced the primary, if any. */
   private OptionalLong termOfQuiescing(ClusterId cluster) {
     return published(cluster).filter(ServerState::readOnly).stream()
         .flatMapToLong(state -> WaitForNobody.termOf(state.synchronousStandbyNames()).stream())
         .findFirst();
   }
 
-  /**
- * Returns the published primary's current state.
- */
+  /** Returns the published primary's current state. */
   private Optional<ServerState> published(ClusterId cluster) {
     return means
         .watches()
@@ -413,14 +404,13 @@ public final class Corrections {
     means.watches().look(cluster.id(), List.of(stray), TESTIMONY);
   }
 
-  /**
- * Records the intent, and throws if it is already too old to act on.
- */
+  /** Records the intent, and throws if it is already too old to act on. */
   private void intendFence(Cluster cluster, Node stray, long token) throws LedgerException {
     long before = means.time().nanoTime();
     means.records().intendFence(cluster, stray, token);
     if (means.time().nanoTime() - before >= means.patience().intent().toNanos()) {
-      throw new LedgerException(UNAVAILABLE, "the control database responded too slowly to act safely");
+      throw new LedgerException(
+          UNAVAILABLE, "the control database responded too slowly to act safely");
     }
   }
 }

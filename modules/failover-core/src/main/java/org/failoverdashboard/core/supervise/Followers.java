@@ -30,20 +30,22 @@ import org.failoverdashboard.regions.api.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repoints standbys that have lost the published primary, in the background. If that is unsafe, it records what an operator must do.
- * <p>Invariants: only the supervisor thread calls it. {@link #leave} precedes any change of primary, so no standby is repointed while a failover detaches them.
+ * Repoints standbys that have lost the published primary, in the background. If that is unsafe, it
+ * records what an operator must do.
+ *
+ * <p>Invariants: only the supervisor thread calls it. {@link #leave} precedes any change of
+ * primary, so no standby is repointed while a failover detaches them.
  */
 final class Followers {
   /**
- * Enough for a restarted standby to connect. With a longer wait, it could stream from a returning former primary.
- */
+   * Enough for a restarted standby to connect. With a longer wait, it could stream from a returning
+   * former primary.
+   */
   private static final Duration CALM = Duration.ofMillis(300);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
-  /**
- * How long a standby may take to replay its WAL and connect.
- */
+  /** How long a standby may take to replay its WAL and connect. */
   private static final Duration STREAMS = Duration.ofSeconds(10);
 
   private record Attempts(long count, long nextNanos) {}
@@ -52,26 +54,18 @@ final class Followers {
   private final Situation situation;
   private final Map<NodeId, Attempts> attempts = new HashMap<>();
 
-  /**
- * The last message per node, to suppress duplicates.
- */
+  /** The last message per node, to suppress duplicates. */
   private final Map<NodeId, String> told = new ConcurrentHashMap<>();
 
   private final Set<NodeId> pointing = ConcurrentHashMap.newKeySet();
 
-  /**
- * Standbys whose upstream is intentional, with the term in which that was checked.
- */
+  /** Standbys whose upstream is intentional, with the term in which that was checked. */
   private final Map<NodeId, Long> meant = new ConcurrentHashMap<>();
 
-  /**
- * Cascading standbys still to be repointed. Kept here, because the stored intent hides them.
- */
+  /** Cascading standbys still to be repointed. Kept here, because the stored intent hides them. */
   private final Set<NodeId> missed = ConcurrentHashMap.newKeySet();
 
-  /**
- * Standbys with a valid upstream that were already given time to connect.
- */
+  /** Standbys with a valid upstream that were already given time to connect. */
   private final Set<NodeId> connecting = ConcurrentHashMap.newKeySet();
 
   private Together.@Nullable Pending<Node> work;
@@ -82,9 +76,10 @@ final class Followers {
   }
 
   /**
- * Starts the repoint tasks that are due, without blocking.
- * @return whether any standby still needs attention
- */
+   * Starts the repoint tasks that are due, without blocking.
+   *
+   * @return whether any standby still needs attention
+   */
   boolean tend(ClusterObservations seen, long token) {
     List<LostStandby> lost =
         Stream.concat(
@@ -123,9 +118,12 @@ final class Followers {
   }
 
   /**
- * Restores the upstream of detached standbys while the primary is down. A standby with an upstream is never promoted ({@link Servers#promote}), and one that is leaving recovery ignores it.
- * @return whether all were reattached
- */
+   * Restores the upstream of detached standbys while the primary is down. A standby with an
+   * upstream is never promoted ({@link Servers#promote}), and one that is leaving recovery ignores
+   * it.
+   *
+   * @return whether all were reattached
+   */
   boolean reattach(ClusterObservations seen, long token) {
     NodeObservations primary = seen.primary().orElseThrow();
     int attached = 0;
@@ -165,9 +163,7 @@ final class Followers {
     return Objects.equals(meant.get(standby.id()), cluster.term());
   }
 
-  /**
- * Cancels all repoint tasks and waits for them to stop.
- */
+  /** Cancels all repoint tasks and waits for them to stop. */
   void leave() throws InterruptedException {
     if (work != null) {
       work.cancel();
@@ -205,7 +201,7 @@ final class Followers {
       }
       String upstream = found.connection();
       // A standby that already points to the primary retries on its own. It may be about to
-// connect, and repointing it a second time would not help.
+      // connect, and repointing it a second time would not help.
       boolean turned =
           leadsTo(upstream, primary) && (connecting.add(node.id()) || told.containsKey(node.id()));
       if (!turned && isMisled(lost, upstream)) {
@@ -226,9 +222,7 @@ final class Followers {
     return node;
   }
 
-  /**
- * Gives a cascading standby one more round to connect before it counts as misdirected.
- */
+  /** Gives a cascading standby one more round to connect before it counts as misdirected. */
   private boolean isMisled(LostStandby lost, String upstream) {
     if (lost.feeder().isPresent() || upstream.isEmpty() || lost.isAstray(Set.of())) {
       return true;
@@ -238,21 +232,20 @@ final class Followers {
         && !(lost.isCascade(way) && connecting.add(lost.node().id()));
   }
 
-  /**
- * A standby connects only after replaying its local WAL, and logs no error until then.
- */
+  /** A standby connects only after replaying its local WAL, and logs no error until then. */
   private static String why(LostStandby lost) {
     return lost.standby()
         .current()
         .map(ServerState::recovery)
         .map(Recovery::heldUpBy)
         .map(holding -> "it must replay its local WAL first: " + holding)
-        .orElseGet(() -> "check the PostgreSQL log on " + lost.node().address().host() + " for the cause");
+        .orElseGet(
+            () -> "check the PostgreSQL log on " + lost.node().address().host() + " for the cause");
   }
 
   /**
- * Returns whether a standby cascades from a former primary only because it missed the failover.
- */
+   * Returns whether a standby cascades from a former primary only because it missed the failover.
+   */
   private boolean missedReplacement(LostStandby cascade, Node feeder) throws LedgerException {
     Cluster cluster = cascade.cluster().cluster();
     NodeId node = cascade.node().id();
@@ -267,8 +260,9 @@ final class Followers {
   }
 
   /**
- * Records that a standby follows the primary directly, possibly after a manual change. A cascade that a user sets up later is then left alone.
- */
+   * Records that a standby follows the primary directly, possibly after a manual change. A cascade
+   * that a user sets up later is then left alone.
+   */
   private Node remember(LostStandby direct, long token) {
     Cluster cluster = direct.cluster().cluster();
     Node node = direct.node();
@@ -340,14 +334,13 @@ final class Followers {
                     .formatted(node.name(), primary.name())));
   }
 
-  /**
- * Records the intent, and throws if it is already too old to act on.
- */
+  /** Records the intent, and throws if it is already too old to act on. */
   private String intend(Cluster cluster, Node node, long token) throws LedgerException {
     long before = means.time().nanoTime();
     String upstream = means.records().intendFollow(cluster, node, token);
     if (means.time().nanoTime() - before >= means.patience().intent().toNanos()) {
-      throw new LedgerException(UNAVAILABLE, "the control database responded too slowly to act safely");
+      throw new LedgerException(
+          UNAVAILABLE, "the control database responded too slowly to act safely");
     }
     return upstream;
   }

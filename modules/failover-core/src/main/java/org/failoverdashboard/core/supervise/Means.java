@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * The dependencies through which a cluster's supervisor performs all I/O.
- */
+/** The dependencies through which a cluster's supervisor performs all I/O. */
 public record Means(
     ClusterWatches watches,
     Records records,
@@ -46,9 +44,7 @@ public record Means(
     void failed(String action, Exception error);
   }
 
-  /**
- * Creates a context without Patroni or error reporting, for tests and the simulation.
- */
+  /** Creates a context without Patroni or error reporting, for tests and the simulation. */
   public Means(
       ClusterWatches watches,
       Records records,

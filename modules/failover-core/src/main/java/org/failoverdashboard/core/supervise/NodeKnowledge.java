@@ -10,9 +10,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/**
- * Provides the observed node state that server operations need.
- */
+/** Provides the observed node state that server operations need. */
 public final class NodeKnowledge {
   private final ClusterWatches watches;
   private final ClusterId cluster;
@@ -22,23 +20,20 @@ public final class NodeKnowledge {
     this.cluster = cluster;
   }
 
-  /**
- * Returns whether the node is confirmed down.
- */
+  /** Returns whether the node is confirmed down. */
   public boolean gone(Node node) {
     return seen(node, NodeKnowledge::refuses, false);
   }
 
   /**
- * Returns the node's last known timeline, or 0. Without a WAL receiver, a standby may report only the timeline of its last restartpoint.
- */
+   * Returns the node's last known timeline, or 0. Without a WAL receiver, a standby may report only
+   * the timeline of its last restartpoint.
+   */
   public int timeline(Node node) {
     return seen(node, known -> known.lastKnown().map(ServerState::timeline).orElse(0), 0);
   }
 
-  /**
- * Returns the minimum WAL position of a standby, from its own and its primary's reports.
- */
+  /** Returns the minimum WAL position of a standby, from its own and its primary's reports. */
   public Lsn heldBefore(Node node) {
     return watches
         .cluster(cluster)
@@ -56,9 +51,7 @@ public final class NodeKnowledge {
         .orElse(otherwise);
   }
 
-  /**
- * Returns whether the node's failure is immediate proof that it is down.
- */
+  /** Returns whether the node's failure is immediate proof that it is down. */
   static boolean refuses(NodeObservations node) {
     return node.failure()
         .filter(failure -> failure.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)

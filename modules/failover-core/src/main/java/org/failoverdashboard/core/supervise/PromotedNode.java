@@ -13,14 +13,15 @@ import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * Diagnoses a promoted node that is not yet published as the primary.
- * <p>The standbys may never have streamed from it, so they cannot confirm a timeout. A refused connection is still proof if no standby streams from it and another node responds, which shows that this instance is not isolated.
+ *
+ * <p>The standbys may never have streamed from it, so they cannot confirm a timeout. A refused
+ * connection is still proof if no standby streams from it and another node responds, which shows
+ * that this instance is not isolated.
  */
 public final class PromotedNode {
   private PromotedNode() {}
 
-  /**
- * Returns the observations and diagnosis with this node as the primary.
- */
+  /** Returns the observations and diagnosis with this node as the primary. */
   public static ClusterObserved seen(ClusterWatches watches, ClusterObserved now, NodeId node) {
     ClusterObservations then = now.observations().with(ledBy(now.observations().cluster(), node));
     Diagnosis diagnosis = watches.diagnosisOf(then);

@@ -43,16 +43,15 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Warms up the failover and switchover code against stub servers, so that a real failover does not wait for class loading. It has no side effects.
+ * Warms up the failover and switchover code against stub servers, so that a real failover does not
+ * wait for class loading. It has no side effects.
  */
 final class Rehearsal {
   private static final UUID NO_ID = new UUID(0, 0);
 
   private Rehearsal() {}
 
-  /**
- * Runs everything before the claim: diagnosis, rules, queue and incident.
- */
+  /** Runs everything before the claim: diagnosis, rules, queue and incident. */
   static void ofLoss(Snapshot snapshot, ClusterWatches watches, Time time) {
     ClusterObservations lost = snapshot.observations();
     for (NodeObservations node : snapshot.observations().nodes()) {

@@ -33,40 +33,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resumes a failover or switchover that was interrupted, on this or another instance.
- * <p>Invariant: until a promotion intent is recorded, every guard still applies, and detached standbys are no evidence that the primary has failed. After the intent, the promotion is finished, unless the servers show that it never happened and the cluster continued without it.
+ *
+ * <p>Invariant: until a promotion intent is recorded, every guard still applies, and detached
+ * standbys are no evidence that the primary has failed. After the intent, the promotion is
+ * finished, unless the servers show that it never happened and the cluster continued without it.
  */
 final class Resumption {
-  /**
- * Extra time after the silence limit for the remaining witnesses to respond.
- */
+  /** Extra time after the silence limit for the remaining witnesses to respond. */
   private static final Duration TESTIMONY = Duration.ofSeconds(1);
 
-  /**
- * The timeout for probing the nodes.
- */
+  /** The timeout for probing the nodes. */
   private static final Duration LOOK = Duration.ofMillis(400);
 
-  /**
- * The override that waives proof of the primary's failure.
- */
+  /** The override that waives proof of the primary's failure. */
   private static final String NOT_PROVED = "not-proved";
 
   private enum Stand {
-    /**
- * The primary's failure is confirmed again.
- */
+    /** The primary's failure is confirmed again. */
     DEAD,
-    /**
- * The primary is reachable, or another node has replaced it.
- */
+    /** The primary is reachable, or another node has replaced it. */
     ALIVE,
-    /**
- * The witnesses must be probed.
- */
+    /** The witnesses must be probed. */
     OPEN,
-    /**
- * The time is up, and some witnesses cannot provide evidence.
- */
+    /** The time is up, and some witnesses cannot provide evidence. */
     UNPROVED
   }
 
@@ -87,9 +76,7 @@ final class Resumption {
     this.counsel = counsel;
   }
 
-  /**
- * Queues a running failover. Returns false if this supervisor already holds its claim.
- */
+  /** Queues a running failover. Returns false if this supervisor already holds its claim. */
   boolean offer(Claim claim) {
     state.recordedAsRunning(claim);
     boolean ours = state.isAt(claim);
@@ -99,23 +86,20 @@ final class Resumption {
     return !ours;
   }
 
-  /**
- * Removes and returns the queued failover.
- */
+  /** Removes and returns the queued failover. */
   Optional<Claim> take() {
     return Optional.ofNullable(waiting.getAndSet(null));
   }
 
-  /**
- * Resumes the failover. Returns false if the witnesses must be probed first.
- */
+  /** Resumes the failover. Returns false if the witnesses must be probed first. */
   boolean resume(Claim claim, ClusterObserved seen) throws InterruptedException {
     OpenIncident open = state.carriedOn(claim);
     state.at(claim);
     try {
       Cluster cluster = seen.observations().cluster();
       if (cluster.term() > claim.term()) {
-        String reason = "the cluster is in a later term, and the record that ended this failover was lost";
+        String reason =
+            "the cluster is in a later term, and the record that ended this failover was lost";
         state.carryOut(claim, open, failover -> failover.leave(null, "term-lost", reason));
         return true;
       }
@@ -128,8 +112,9 @@ final class Resumption {
   }
 
   /**
- * Reads the progress. Only this failover can publish a primary in its term, so a published node was promoted, even if that record is lost.
- */
+   * Reads the progress. Only this failover can publish a primary in its term, so a published node
+   * was promoted, even if that record is lost.
+   */
   private Progress progress(Claim claim, Cluster cluster) throws LedgerException {
     Progress recorded = means.records().progress(claim);
     NodeId published = cluster.term() == claim.term() ? cluster.primary() : null;
@@ -139,9 +124,10 @@ final class Resumption {
   }
 
   /**
- * Ends the failover if its chosen standby is down and a user asks to adopt another node.
- * @return whether ending it was attempted
- */
+   * Ends the failover if its chosen standby is down and a user asks to adopt another node.
+   *
+   * @return whether ending it was attempted
+   */
   boolean giveWay(Claim claim, NodeId named, ClusterObserved seen) throws InterruptedException {
     try {
       Progress progress = means.records().progress(claim);
@@ -151,7 +137,8 @@ final class Resumption {
       }
       OpenIncident open = state.carriedOn(claim);
       state.at(claim);
-      String reason = "a user named another primary, and the standby chosen for promotion is unavailable";
+      String reason =
+          "a user named another primary, and the standby chosen for promotion is unavailable";
       state.carryOut(claim, open, failover -> failover.giveWay(progress, "adopted", reason));
       return true;
     } catch (LedgerException error) {
@@ -162,8 +149,9 @@ final class Resumption {
   }
 
   /**
- * Ends the failover of a cluster that has become monitor-only, without changing any server. The other manager has already dealt with the state that it left.
- */
+   * Ends the failover of a cluster that has become monitor-only, without changing any server. The
+   * other manager has already dealt with the state that it left.
+   */
   void leave(Claim claim) throws InterruptedException {
     OpenIncident open = state.carriedOn(claim);
     state.at(claim);
@@ -179,8 +167,9 @@ final class Resumption {
   }
 
   /**
- * Registers the recorded standbys as witnesses. An instance that started after the failure never saw them stream from the primary.
- */
+   * Registers the recorded standbys as witnesses. An instance that started after the failure never
+   * saw them stream from the primary.
+   */
   private void learnWhoStreamed(Claim claim, ClusterObservations seen) {
     NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
     if (old == null || old.lastAnswer() != null || claim.id().equals(learnt)) {
@@ -203,7 +192,8 @@ final class Resumption {
     NodeObservations usurper = usurper(progress, seen.observations()).orElse(null);
     if (usurper != null) {
       String reason =
-          usurper.node().name() + " was promoted manually, so writes are not restored on the former primary";
+          usurper.node().name()
+              + " was promoted manually, so writes are not restored on the former primary";
       state.carryOut(
           claim, open, failover -> failover.giveWay(progress, "promoted-by-hand", reason));
       return true;
@@ -262,9 +252,11 @@ final class Resumption {
   }
 
   /**
- * Finishes an intended promotion, unless the cluster continued without it during the interruption.
- * @return empty while the evidence is insufficient
- */
+   * Finishes an intended promotion, unless the cluster continued without it during the
+   * interruption.
+   *
+   * @return empty while the evidence is insufficient
+   */
   private Optional<SupervisedCluster.Course> onwards(
       Claim claim, Progress progress, ClusterObserved before) throws InterruptedException {
     if (isKeptOut(progress, before.observations())) {
@@ -296,8 +288,9 @@ final class Resumption {
   }
 
   /**
- * Returns whether the node whose promotion was stopped is down, or left recovery fenced. It was fenced before the standbys were reattached, so it holds no writes of its own.
- */
+   * Returns whether the node whose promotion was stopped is down, or left recovery fenced. It was
+   * fenced before the standbys were reattached, so it holds no writes of its own.
+   */
   private boolean isKeptOut(Progress progress, ClusterObservations seen) {
     NodeId promoting = progress.promoting();
     return promoting != null
@@ -311,8 +304,9 @@ final class Resumption {
   }
 
   /**
- * Returns whether the former primary may still serve clients: it has only just become unresponsive, or the node whose promotion was stopped does not respond.
- */
+   * Returns whether the former primary may still serve clients: it has only just become
+   * unresponsive, or the node whose promotion was stopped does not respond.
+   */
   private boolean mayStillServe(Claim claim, Progress progress, ClusterObservations seen) {
     NodeObservations old = seen.node(claim.electorate().oldPrimary()).orElse(null);
     ServerState chosen =
@@ -343,8 +337,10 @@ final class Resumption {
   }
 
   /**
- * Returns how to end the failover without a promotion. This applies if the chosen node responds and has accepted no writes, and either another node accepts writes or the chosen node has an upstream again, which prevents {@link Servers#promote}.
- */
+   * Returns how to end the failover without a promotion. This applies if the chosen node responds
+   * and has accepted no writes, and either another node accepts writes or the chosen node has an
+   * upstream again, which prevents {@link Servers#promote}.
+   */
   private Optional<SupervisedCluster.Course> withoutIt(
       Claim claim, Progress progress, ClusterObserved seen) {
     NodeObservations chosen =
@@ -386,9 +382,7 @@ final class Resumption {
         : Optional.empty();
   }
 
-  /**
- * Finds another former standby that accepts writes.
- */
+  /** Finds another former standby that accepts writes. */
   private static Optional<String> promotedInstead(
       Claim claim, Progress progress, ClusterObservations seen) {
     return seen.nodes().stream()
@@ -401,8 +395,10 @@ final class Resumption {
   }
 
   /**
- * Returns whether the former primary is usable again. Stalled writes may be the reason for this failover: on a full disk, small transactions still reach their commit and wait for the detached standbys.
- */
+   * Returns whether the former primary is usable again. Stalled writes may be the reason for this
+   * failover: on a full disk, small transactions still reach their commit and wait for the detached
+   * standbys.
+   */
   private boolean isBack(Claim claim, Progress progress, ClusterObserved seen) {
     Kind kind = seen.diagnosis().kind();
     boolean orderedForThat =
@@ -427,8 +423,9 @@ final class Resumption {
   }
 
   /**
- * Finds a manually promoted node. After a promotion intent, it counts only if the chosen node is down and the manual promotion followed the primary's failure.
- */
+   * Finds a manually promoted node. After a promotion intent, it counts only if the chosen node is
+   * down and the manual promotion followed the primary's failure.
+   */
   private Optional<NodeObservations> usurper(Progress progress, ClusterObservations seen) {
     NodeId chosen = progress.promoting();
     if (chosen == null) {
@@ -440,9 +437,7 @@ final class Resumption {
         .findFirst();
   }
 
-  /**
- * Keeps earlier proof of the primary's failure, and adds any new proof.
- */
+  /** Keeps earlier proof of the primary's failure, and adds any new proof. */
   private static Claim proved(Claim claim, ClusterObserved seen) {
     return claim.electorate().mayLive()
         ? claim.knowing(Facts.mayLive(seen.observations(), seen.diagnosis()))
@@ -450,8 +445,10 @@ final class Resumption {
   }
 
   /**
- * Finishes or rolls back a switchover once the primary responds. It continues as a failover if the primary is confirmed dead and its writes were never restored. Otherwise the standbys are reattached as witnesses, and the rules decide again.
- */
+   * Finishes or rolls back a switchover once the primary responds. It continues as a failover if
+   * the primary is confirmed dead and its writes were never restored. Otherwise the standbys are
+   * reattached as witnesses, and the rules decide again.
+   */
   private boolean resumeSwitchover(
       Claim claim, Progress progress, OpenIncident open, ClusterObserved before)
       throws InterruptedException {
@@ -461,7 +458,8 @@ final class Resumption {
     String promoted =
         undone ? promotedInstead(claim, progress, seen.observations()).orElse(null) : null;
     if (promoted != null) {
-      String reason = promoted + " was promoted manually, so writes are not restored on the former primary";
+      String reason =
+          promoted + " was promoted manually, so writes are not restored on the former primary";
       state.carryOut(claim, open, failover -> failover.leave(null, "promoted-by-hand", reason));
       return true;
     }
@@ -484,8 +482,11 @@ final class Resumption {
   }
 
   /**
- * Returns whether the switchover was rolled back despite a promotion intent. The control database may have committed the intent without responding, which makes {@link Switchover} roll back. Only fresh probes count. An unavailable target was not promoted if the primary accepts writes again.
- */
+   * Returns whether the switchover was rolled back despite a promotion intent. The control database
+   * may have committed the intent without responding, which makes {@link Switchover} roll back.
+   * Only fresh probes count. An unavailable target was not promoted if the primary accepts writes
+   * again.
+   */
   private boolean wasUndone(Claim claim, Progress progress) throws InterruptedException {
     long now = means.time().nanoTime();
     Cluster cluster = claim.electorate().cluster();
@@ -511,9 +512,7 @@ final class Resumption {
         .orElse(written);
   }
 
-  /**
- * Returns whether the primary responds, even if it is quiesced or a second primary exists.
- */
+  /** Returns whether the primary responds, even if it is quiesced or a second primary exists. */
   private static boolean answers(ClusterObserved seen) {
     return switch (seen.diagnosis().kind()) {
       case HEALTHY,

@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests how the supervisor yields to another manager, to Patroni or to a user.
- */
+/** Tests how the supervisor yields to another manager, to Patroni or to a user. */
 class ClusterSupervisorGivingWayTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
 

@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests how the supervisor polls and repoints standbys.
- */
+/** Tests how the supervisor polls and repoints standbys. */
 class ClusterSupervisorStandbysTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
@@ -47,8 +45,7 @@ class ClusterSupervisorStandbysTest {
   }
 
   @Test
-  void retriesAFailedReattachAfterOneSecond()
-      throws InterruptedException {
+  void retriesAFailedReattachAfterOneSecond() throws InterruptedException {
     room.seen.refusesForLong("alpha").cut("beta", 1000).cut("gamma", 1000);
     for (int times = 0; times < 2; times++) {
       room.servers.failing.add("restore gamma");

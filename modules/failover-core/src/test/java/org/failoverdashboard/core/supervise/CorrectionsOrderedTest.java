@@ -12,9 +12,7 @@ import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the adopt and commit-alone operations.
- */
+/** Tests the adopt and commit-alone operations. */
 class CorrectionsOrderedTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();

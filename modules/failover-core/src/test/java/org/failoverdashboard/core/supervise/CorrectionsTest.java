@@ -127,8 +127,7 @@ class CorrectionsTest {
 
   /** Scenario 18: its leader slept, and took the writers away after the switchover was undone. */
   @Test
-  void releasesALeftoverQuiesceInANewTerm()
-      throws InterruptedException {
+  void releasesALeftoverQuiesceInANewTerm() throws InterruptedException {
     quiesced();
 
     supervisor.consider();
@@ -141,8 +140,7 @@ class CorrectionsTest {
 
   /** It may promote a standby any moment. */
   @Test
-  void doesNotReleaseAnotherInstallationsQuiesce()
-      throws InterruptedException {
+  void doesNotReleaseAnotherInstallationsQuiesce() throws InterruptedException {
     quiesced();
     ClusterSupervisor holdsNothing = room.supervisor(new HoldsNothing());
 

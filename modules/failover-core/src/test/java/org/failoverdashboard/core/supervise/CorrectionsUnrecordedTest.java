@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests a quiesced primary after both the control database and the leader instance were lost.
- */
+/** Tests a quiesced primary after both the control database and the leader instance were lost. */
 class CorrectionsUnrecordedTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -96,8 +94,7 @@ class CorrectionsUnrecordedTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"receives nothing", "is gone", "is in maintenance", "has no record"})
-  void doesNotReleaseWhileAStandbyCannotStream(String gamma)
-      throws InterruptedException {
+  void doesNotReleaseWhileAStandbyCannotStream(String gamma) throws InterruptedException {
     room.seen = quiesced(7);
     switch (gamma) {
       case "receives nothing" -> room.seen.receivesNothing("gamma", 1000);

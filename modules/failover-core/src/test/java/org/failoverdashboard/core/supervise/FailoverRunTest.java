@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the supervisor's state after each way that a failover or switchover can end.
- */
+/** Tests the supervisor's state after each way that a failover or switchover can end. */
 class FailoverRunTest {
   private final FakeRoom room = new FakeRoom(TestCluster.dead());
   private final Situation situation = room.situation();
@@ -46,8 +44,7 @@ class FailoverRunTest {
   /** The first reading may have begun before the end was recorded. */
   @ParameterizedTest
   @ValueSource(strings = {"completed", "abandoned", "switchover"})
-  void resumesOnTheSecondReadWhenTheEndWasLost(String how)
-      throws InterruptedException {
+  void resumesOnTheSecondReadWhenTheEndWasLost(String how) throws InterruptedException {
     switch (how) {
       case "abandoned" -> room.servers.onCall = what -> room.seen.paused();
       case "switchover" -> orderSwitchover();

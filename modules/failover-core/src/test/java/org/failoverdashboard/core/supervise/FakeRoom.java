@@ -44,9 +44,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An in-memory environment for a supervisor, with a manual clock and scripted observations.
- */
+/** An in-memory environment for a supervisor, with a manual clock and scripted observations. */
 public final class FakeRoom implements ClusterWatches, Together, ControlDatabase, Time {
   /** Tests have a supervisor consider by themselves. */
   public static final ClusterSupervisor.Bell NO_BELL =

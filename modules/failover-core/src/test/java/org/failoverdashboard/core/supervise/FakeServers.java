@@ -15,9 +15,7 @@ import org.failoverdashboard.core.plan.Servers;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/**
- * Fake servers that log each operation, and fail it if they are down.
- */
+/** Fake servers that log each operation, and fail it if they are down. */
 public final class FakeServers implements Servers {
   public final List<String> log = new ArrayList<>();
   public final Set<String> down = new HashSet<>(Set.of("alpha"));

@@ -6,9 +6,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Builds copies of a cluster in separate regions.
- */
+/** Builds copies of a cluster in separate regions. */
 final class Fleet {
   private Fleet() {}
 

@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2.
- */
+/** Tests repointing. {@code gamma} was unavailable when {@code beta} was promoted to timeline 2. */
 class FollowersTest {
   private final FakeRoom room = new FakeRoom(failedOver().receivesNothing("gamma", 900));
   private final Situation situation = room.situation();
@@ -117,7 +115,7 @@ class FollowersTest {
     assertThat(room.servers.log).isEmpty();
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
     assertThat(room.told.getFirst().reason())
-        .contains("It may hold acknowledged rows that beta lacks", "on its host gamma");
+        .contains("It may hold acknowledged rows that beta lacks", "on host gamma");
   }
 
   @Test
@@ -130,7 +128,7 @@ class FollowersTest {
 
     assertThat(room.servers.log).isEmpty();
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
-    assertThat(room.told.getFirst().reason()).contains("on its host gamma", "pg_rewind");
+    assertThat(room.told.getFirst().reason()).contains("on host gamma", "pg_rewind");
   }
 
   /** Alpha may refuse it, or lack the WAL that it needs. */
@@ -172,7 +170,7 @@ class FollowersTest {
     assertThat(room.servers.log).containsExactly("follow gamma");
     assertThat(room.toldTypes()).containsExactly("node.follows_again");
     assertThat(room.told.getFirst().reason())
-        .isEqualTo("gamma was away when alpha was replaced, and was pointed from there to beta");
+        .isEqualTo("gamma was unavailable when alpha was replaced, and was repointed to beta");
   }
 
   /** The intent is recorded by then, and says no more that it was away. */
@@ -276,7 +274,8 @@ class FollowersTest {
     assertThat(room.records.log).hasSize(4);
     assertThat(room.toldTypes()).containsExactly("node.follow_failed");
     assertThat(room.told.getFirst().reason()).contains("gamma does not do it");
-    assertThat(room.told.getFirst().reason()).endsWith("the log of its server on gamma says why");
+    assertThat(room.told.getFirst().reason())
+        .endsWith("check the PostgreSQL log on gamma for the cause");
   }
 
   @Test
@@ -305,7 +304,7 @@ class FollowersTest {
     tendFromTheStart();
 
     assertThat(room.told.getFirst().reason())
-        .contains("it replays what it holds first: ", "recovery_min_apply_delay");
+        .contains("it must replay its local WAL first: ", "recovery_min_apply_delay");
   }
 
   @Test

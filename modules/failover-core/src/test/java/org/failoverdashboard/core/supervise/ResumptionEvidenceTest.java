@@ -19,9 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests the evidence needed to resume a failover that detached both standbys and chose beta.
- */
+/** Tests the evidence needed to resume a failover that detached both standbys and chose beta. */
 class ResumptionEvidenceTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy().cut("beta", 1000));
   private final Situation situation = room.situation();
@@ -84,8 +82,7 @@ class ResumptionEvidenceTest {
   /** A switchover asks its primary and its target itself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void onlyASwitchoverPromotesBeforeAllNodesAreProbed(boolean planned)
-      throws InterruptedException {
+  void onlyASwitchoverPromotesBeforeAllNodesAreProbed(boolean planned) throws InterruptedException {
     room.seen = new TestCluster().readOnly("alpha", 1000, 1).cut("beta", 1000);
 
     assertThat(resume(planned ? switchover() : room.claim())).isEqualTo(planned);
@@ -95,8 +92,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void waitsForAnUnresponsivePrimaryUnlessOverridden(boolean ordered)
-      throws InterruptedException {
+  void waitsForAnUnresponsivePrimaryUnlessOverridden(boolean ordered) throws InterruptedException {
     room.seen.fails("alpha", FailureKind.TIMED_OUT);
     if (ordered) {
       room.seen.ordered("not-proved");
@@ -109,8 +105,7 @@ class ResumptionEvidenceTest {
 
   /** The last try gave it its writers back after it was last seen. */
   @Test
-  void reprobesAFencedPrimaryBeforePromoting()
-      throws InterruptedException {
+  void reprobesAFencedPrimaryBeforePromoting() throws InterruptedException {
     room.seen.synchronous(WaitForNobody.insteadOf("", 7)).readOnly("alpha", 1000, 1);
     room.onLook = () -> room.seen = TestCluster.healthy().cut("beta", 1000);
 
@@ -133,8 +128,7 @@ class ResumptionEvidenceTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean answers)
-      throws InterruptedException {
+  void rollbackRestoresWritesOnlyOnARespondingPrimary(boolean answers) throws InterruptedException {
     room.seen = answers ? TestCluster.dead().readOnly("alpha", 1000, 1) : TestCluster.dead();
     room.records.progress = new Progress(id("beta"), true, room.records.progress.upstreams());
 
@@ -167,8 +161,7 @@ class ResumptionEvidenceTest {
   }
 
   @Test
-  void earlierSecondWriterDoesNotReplaceTheChosenNode()
-      throws InterruptedException {
+  void earlierSecondWriterDoesNotReplaceTheChosenNode() throws InterruptedException {
     room.seen
         .writes("gamma", 1100, 2)
         .writes("alpha", 1000)
@@ -177,7 +170,7 @@ class ResumptionEvidenceTest {
 
     resume(room.claim());
 
-    assertThat(room.told).noneMatch(event -> event.reason().contains("promoted by hand"));
+    assertThat(room.told).noneMatch(event -> event.reason().contains("promoted manually"));
   }
 
   @Test
@@ -191,8 +184,7 @@ class ResumptionEvidenceTest {
 
   /** Nothing was done yet, and it may just restart the primary. */
   @Test
-  void unstartedFailoverYieldsToAnotherManager()
-      throws InterruptedException {
+  void unstartedFailoverYieldsToAnotherManager() throws InterruptedException {
     room.seen = TestCluster.dead();
     room.records.progress = Progress.NONE;
     room.servers.manager = "Patroni";

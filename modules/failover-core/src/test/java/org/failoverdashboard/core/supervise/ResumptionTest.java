@@ -27,9 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests resuming a failover after the previous leader instance detached both standbys.
- */
+/** Tests resuming a failover after the previous leader instance detached both standbys. */
 class ResumptionTest {
   /** Of the default policy, with what the witnesses may take. */
   private static final Duration ASKED = Duration.ofMillis(1_500);
@@ -140,8 +138,7 @@ class ResumptionTest {
   }
 
   @Test
-  void usesTheDetachedQuorumWhenWitnessesTimeOut()
-      throws InterruptedException {
+  void usesTheDetachedQuorumWhenWitnessesTimeOut() throws InterruptedException {
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.carryOn(room.claim());
@@ -196,8 +193,7 @@ class ResumptionTest {
   /** The control database kept the claim, and lost what came after it. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void abandonsWhenTheDetachRecordIsLost(boolean planned)
-      throws InterruptedException {
+  void abandonsWhenTheDetachRecordIsLost(boolean planned) throws InterruptedException {
     room.seen = TestCluster.healthy().refuses("alpha").cut("beta", 1000).cut("gamma", 1000);
     room.diagnosed = Kind.PRIMARY_SUSPECTED;
     room.records.progress = Progress.NONE;
@@ -324,8 +320,7 @@ class ResumptionTest {
   /** Whoever led before went away in the middle, and an operator helped himself. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void doesNotRestoreWritesAfterAManualPromotion(boolean switchover)
-      throws InterruptedException {
+  void doesNotRestoreWritesAfterAManualPromotion(boolean switchover) throws InterruptedException {
     room.seen = TestCluster.healthy().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     room.servers.down.clear();
     room.records.progress = new Progress(null, true, cut().upstreams());
@@ -473,8 +468,7 @@ class ResumptionTest {
   /** It took no writes, and the old primary may have taken some since. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void doesNotPromoteAHeldBackNodeThatIsDownOrFenced(boolean gone)
-      throws InterruptedException {
+  void doesNotPromoteAHeldBackNodeThatIsDownOrFenced(boolean gone) throws InterruptedException {
     room.seen =
         gone
             ? TestCluster.healthy().refusesForLong("beta")
@@ -493,8 +487,7 @@ class ResumptionTest {
 
   /** Its promotion was under way: it left recovery behind its fence. */
   @Test
-  void promotedNodeStaysFencedWhileTheFormerPrimaryIsWritable()
-      throws InterruptedException {
+  void promotedNodeStaysFencedWhileTheFormerPrimaryIsWritable() throws InterruptedException {
     room.seen =
         TestCluster.healthy().synchronous(WaitForNobody.insteadOf("", 7)).readOnly("beta", 1000, 2);
     room.servers.down.clear();
@@ -664,8 +657,7 @@ class ResumptionTest {
   /** The control database recorded the promotion, and went away before it said so. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void rollsBackAnUnexecutedPromotionOnFreshEvidence(boolean streams)
-      throws InterruptedException {
+  void rollsBackAnUnexecutedPromotionOnFreshEvidence(boolean streams) throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.seen = streams ? room.seen.readOnly("alpha", 1000, 1) : room.seen.cut("gamma", 1000);
     room.servers.down.clear();
@@ -751,8 +743,7 @@ class ResumptionTest {
 
   /** Gamma took over in a switchover, and its host is gone for good. */
   @Test
-  void adoptionEndsAFailoverWhosePromotedNodeIsDown()
-      throws InterruptedException {
+  void adoptionEndsAFailoverWhosePromotedNodeIsDown() throws InterruptedException {
     room.seen =
         TestCluster.healthy()
             .synchronous(WaitForNobody.insteadOf("ANY 1 (alpha, beta, gamma)", 7))

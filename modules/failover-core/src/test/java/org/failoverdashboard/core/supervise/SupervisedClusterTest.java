@@ -18,9 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests which incident events are emitted, and when.
- */
+/** Tests which incident events are emitted, and when. */
 class SupervisedClusterTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final ClusterSupervisor supervisor = room.supervisor();
@@ -61,8 +59,7 @@ class SupervisedClusterTest {
 
   @ParameterizedTest
   @CsvSource({"HEALTHY, the primary accepts writes again", "FOLLOWING, as the test says"})
-  void recoveryReasonMatchesTheDiagnosis(Kind kind, String reason)
-      throws InterruptedException {
+  void recoveryReasonMatchesTheDiagnosis(Kind kind, String reason) throws InterruptedException {
     room.diagnosed = Kind.COMMITS_STALLED;
     supervisor.consider();
 
@@ -92,8 +89,7 @@ class SupervisedClusterTest {
 
   /** Nobody else could end it, were this observer gone. */
   @Test
-  void storesALocalIncidentBeforeResumingAFailover()
-      throws InterruptedException {
+  void storesALocalIncidentBeforeResumingAFailover() throws InterruptedException {
     room.seen = TestCluster.dead();
     controlDatabaseIsAway();
     supervisor.consider();
@@ -110,8 +106,8 @@ class SupervisedClusterTest {
 
   @ParameterizedTest
   @CsvSource({"true, gamma does not do it", "false, went away in its middle"})
-  void retriedRollbackKeepsOnlyItsOwnReason(
-      boolean same, String reason) throws InterruptedException {
+  void retriedRollbackKeepsOnlyItsOwnReason(boolean same, String reason)
+      throws InterruptedException {
     room.servers.down.clear();
     room.servers.failing.addAll(List.of("catch up gamma", "release alpha"));
     supervisor.carryOut(room.order(PlacedOrder.Kind.SWITCHOVER, "gamma", "maintenance"));

@@ -20,9 +20,7 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests a monitor-only cluster, whose servers another manager controls.
- */
+/** Tests a monitor-only cluster, whose servers another manager controls. */
 class WatchedOnlyTest implements Preflight {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private Readiness lately = Readiness.CLEAR;

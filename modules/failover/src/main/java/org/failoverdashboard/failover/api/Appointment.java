@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A switchover that is scheduled for a time window.
+ *
  * @param cluster the cluster's name
  * @param target the standby's name; null for the best candidate
  * @param beginsAt the earliest start
@@ -32,19 +33,13 @@ public record Appointment(
     @Nullable String obstacle) {
   public enum State {
     TO_COME,
-    /**
- * It was submitted. Its operation has the result.
- */
+    /** It was submitted. Its operation has the result. */
     KEPT,
-    /**
- * It was canceled by a user or could not be executed. The cluster is unchanged.
- */
+    /** It was canceled by a user or could not be executed. The cluster is unchanged. */
     CALLED_OFF
   }
 
-  /**
- * Returns a copy with the current obstacle.
- */
+  /** Returns a copy with the current obstacle. */
   public Appointment blocked(@Nullable String by) {
     return new Appointment(
         id, cluster, state, target, reason, orderedBy, orderedAt, beginsAt, endsAt, endedAt,

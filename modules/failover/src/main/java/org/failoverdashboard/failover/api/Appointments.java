@@ -13,34 +13,29 @@ import org.jspecify.annotations.Nullable;
  * Schedules switchovers. The leader instance executes each once within its window, or cancels it.
  */
 public interface Appointments {
-  /**
- * Leaves the leader instance enough time to start the operation.
- */
+  /** Leaves the leader instance enough time to start the operation. */
   Duration SHORTEST_WINDOW = Duration.ofMinutes(2);
 
   Duration LONGEST_WINDOW = Duration.ofHours(24);
 
-  /**
- * How far ahead a switchover can be scheduled.
- */
+  /** How far ahead a switchover can be scheduled. */
   Duration FURTHEST = Duration.ofDays(366);
 
   /**
- * A request to schedule a switchover. Its {@code toString} is stored as the idempotency digest.
- * @param target the standby's name; null for the best candidate at that time
- * @param at the earliest start
- * @param window how much later it may still start
- * @param reason required
- */
+   * A request to schedule a switchover. Its {@code toString} is stored as the idempotency digest.
+   *
+   * @param target the standby's name; null for the best candidate at that time
+   * @param at the earliest start
+   * @param window how much later it may still start
+   * @param reason required
+   */
   record Request(
       String cluster,
       @Nullable String target,
       Instant at,
       Duration window,
       @Nullable String reason) {
-    /**
- * Returns the operation to submit when the switchover is due.
- */
+    /** Returns the operation to submit when the switchover is due. */
     public OrderService.Request order() {
       return new OrderService.Request(
           cluster, Operation.Kind.SWITCHOVER, target, List.of(), reason);
@@ -48,26 +43,29 @@ public interface Appointments {
   }
 
   /**
- * Schedules a switchover and returns its id.
- * @param responsible the names of all users accountable for the request
- * @param idempotencyKey optional; repeating a request with its key returns the existing id
- * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
- * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if one is already scheduled, a switchover is blocked now, or the key was used for another request
- */
+   * Schedules a switchover and returns its id.
+   *
+   * @param responsible the names of all users accountable for the request
+   * @param idempotencyKey optional; repeating a request with its key returns the existing id
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
+   *     unknown
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if one is already
+   *     scheduled, a switchover is blocked now, or the key was used for another request
+   */
   UUID make(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
   /**
- * Cancels a scheduled switchover.
- * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it was already submitted
- */
+   * Cancels a scheduled switchover.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it was already
+   *     submitted
+   */
   void callOff(UUID id, Actor by, @Nullable String reason);
 
   Optional<Appointment> appointment(UUID id);
 
-  /**
- * Returns up to 200 pending switchovers, earliest first, then the 100 that ended last.
- */
+  /** Returns up to 200 pending switchovers, earliest first, then the 100 that ended last. */
   List<Appointment> all();
 }

@@ -2,9 +2,7 @@ package org.failoverdashboard.failover.api;
 
 import org.failoverdashboard.regions.api.events.Actor;
 
-/**
- * Checks that a user still has permission when their scheduled switchover is due.
- */
+/** Checks that a user still has permission when their scheduled switchover is due. */
 @FunctionalInterface
 public interface Authority {
   /**

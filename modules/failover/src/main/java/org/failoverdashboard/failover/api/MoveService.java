@@ -9,16 +9,18 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evacuates regions and fails them back. An evacuated region is closed: no node in it is promoted until the failback.
+ * Evacuates regions and fails them back. An evacuated region is closed: no node in it is promoted
+ * until the failback.
  */
 public interface MoveService {
   /**
- * A request to evacuate or fail back.
- * @param region the region code
- * @param failureDomain whether to include all regions of its failure domain
- * @param reason required
- * @param drill whether to fail back automatically afterwards
- */
+   * A request to evacuate or fail back.
+   *
+   * @param region the region code
+   * @param failureDomain whether to include all regions of its failure domain
+   * @param reason required
+   * @param drill whether to fail back automatically afterwards
+   */
   record Request(
       RegionMove.Kind kind,
       String region,
@@ -32,16 +34,17 @@ public interface MoveService {
   }
 
   /**
- * The predicted result for one cluster.
- * @param from the current primary
- * @param target the new primary; null if blocked
- * @param targetRegion its region; null if blocked
- * @param blockedBy why the cluster cannot move, or null
- * @param standbysLeft the number of other responding nodes outside closed regions
- * @param writesWait a clause on why commits would stall, or null
- * @param lost whether the primary is down and is failed over once the region opens
- * @param loss the expected data loss; null if blocked
- */
+   * The predicted result for one cluster.
+   *
+   * @param from the current primary
+   * @param target the new primary; null if blocked
+   * @param targetRegion its region; null if blocked
+   * @param blockedBy why the cluster cannot move, or null
+   * @param standbysLeft the number of other responding nodes outside closed regions
+   * @param writesWait a clause on why commits would stall, or null
+   * @param lost whether the primary is down and is failed over once the region opens
+   * @param loss the expected data loss; null if blocked
+   */
   record Foreseen(
       String cluster,
       String from,
@@ -54,25 +57,28 @@ public interface MoveService {
       @Nullable Loss loss) {}
 
   /**
- * Previews a move from this instance's observations.
- * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the region is unknown
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the region is already in the requested state
- */
+   * Previews a move from this instance's observations.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the region is
+   *     unknown
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if the region is
+   *     already in the requested state
+   */
   List<Foreseen> foresee(Request request);
 
   /**
- * Stores a move for the leader instance to execute, and returns its id.
- * @param responsible the names of all users accountable for the request
- * @param idempotencyKey optional; repeating a request with its key returns the existing id
- * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
- * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #foresee}
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, or if the key was used for another request
- */
+   * Stores a move for the leader instance to execute, and returns its id.
+   *
+   * @param responsible the names of all users accountable for the request
+   * @param idempotencyKey optional; repeating a request with its key returns the existing id
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException if the reason is missing
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException as in {@link #foresee}
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException likewise, or if the
+   *     key was used for another request
+   */
   UUID begin(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
-  /**
- * Finds a move by id.
- */
+  /** Finds a move by id. */
   Optional<RegionMove> move(UUID id);
 
   /** The newest first, a hundred at most. */
@@ -81,19 +87,17 @@ public interface MoveService {
   /** The codes of the regions into which nothing is promoted; answered from memory. */
   Set<String> closed();
 
-  /**
- * Pauses or resumes a move. Running switchovers always finish.
- */
+  /** Pauses or resumes a move. Running switchovers always finish. */
   void hold(UUID id, boolean held, Actor by);
 
   /**
- * Ends a paused move. Waiting clusters stay where they are until a retry.
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is not paused, has ended, or a cluster is moving
- */
+   * Ends a paused move. Waiting clusters stay where they are until a retry.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if it is not
+   *     paused, has ended, or a cluster is moving
+   */
   void end(UUID id, Actor by);
 
-  /**
- * Retries the clusters that did not move.
- */
+  /** Retries the clusters that did not move. */
   void tryAgain(UUID id, Actor by);
 }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A user-requested operation, such as a switchover, and its result.
+ *
  * @param cluster the cluster's name
  * @param target the standby's name; null for the best candidate
  * @param lifts the overridden guards
@@ -44,61 +45,48 @@ public record Operation(
   public enum Kind {
     SWITCHOVER,
     FAILOVER,
-    /**
- * A test switchover, reversed once the former primary has rejoined.
- */
+    /** A test switchover, reversed once the former primary has rejoined. */
     DRILL,
-    /**
- * Publishes the named node as the primary.
- */
+    /** Publishes the named node as the primary. */
     ADOPT,
-    /**
- * Lets the primary acknowledge commits without its unavailable synchronous standbys.
- */
+    /** Lets the primary acknowledge commits without its unavailable synchronous standbys. */
     COMMIT_ALONE
   }
 
   public enum State {
     /** It can lose data, and a second person has not approved it yet. */
     AWAITS_APPROVAL,
-    /**
- * It was denied or withdrawn. Nothing was changed.
- */
+    /** It was denied or withdrawn. Nothing was changed. */
     DENIED,
-    /**
- * No instance has started it yet.
- */
+    /** No instance has started it yet. */
     WAITING,
     RUNNING,
     COMPLETED,
-    /**
- * A rule refused it; the outcome says why. Nothing was changed.
- */
+    /** A rule refused it; the outcome says why. Nothing was changed. */
     REFUSED,
-    /**
- * It started and was rolled back.
- */
+    /** It started and was rolled back. */
     ABANDONED,
-    /**
- * It was not started in time.
- */
+    /** It was not started in time. */
     EXPIRED
   }
 
   /**
- * A recorded step intent.
- * @param node the node's name
- * @param observer the instance that last executed it
- */
+   * A recorded step intent.
+   *
+   * @param node the node's name
+   * @param observer the instance that last executed it
+   */
   public record Step(String step, String node, String observer, Instant intendedAt) {}
 
   /**
- * A second user's approval.
- * @param until when the request expires
- * @param bytesAtRisk the WAL bytes known to be missing at the request or approval; null if unknown
- * @param loss a description of the loss
- * @param answeredBy the user who approved or denied it; null while pending
- */
+   * A second user's approval.
+   *
+   * @param until when the request expires
+   * @param bytesAtRisk the WAL bytes known to be missing at the request or approval; null if
+   *     unknown
+   * @param loss a description of the loss
+   * @param answeredBy the user who approved or denied it; null while pending
+   */
   public record Approval(
       Instant until,
       @Nullable Long bytesAtRisk,

@@ -12,16 +12,18 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts and lists user-requested operations. Any instance stores a request in the control database; the leader instance executes it before it expires.
+ * Accepts and lists user-requested operations. Any instance stores a request in the control
+ * database; the leader instance executes it before it expires.
  */
 public interface OrderService {
   /**
- * An unvalidated request.
- * @param cluster the cluster's name
- * @param target the name of a standby or standby cluster; null for the best candidate
- * @param lifts the ids of the guards to override
- * @param reason required
- */
+   * An unvalidated request.
+   *
+   * @param cluster the cluster's name
+   * @param target the name of a standby or standby cluster; null for the best candidate
+   * @param lifts the ids of the guards to override
+   * @param reason required
+   */
   record Request(
       String cluster,
       Operation.Kind kind,
@@ -33,42 +35,46 @@ public interface OrderService {
     }
   }
 
-  /**
- * Returns the violation for a target that is not in the cluster.
- */
+  /** Returns the violation for a target that is not in the cluster. */
   static Violation unknownTarget(Cluster cluster) {
     String names = String.join(", ", cluster.nodes().stream().map(Node::name).toList());
-    return new Violation("target", "is not a node of " + cluster.name() + "; its nodes are: " + names);
+    return new Violation(
+        "target", "is not a node of " + cluster.name() + "; its nodes are: " + names);
   }
 
   /**
- * Returns what this instance would decide now as the leader.
- * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
- * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
- */
+   * Returns what this instance would decide now as the leader.
+   *
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
+   *     unknown
+   */
   Decision wouldDecide(Request request, Actor by);
 
   /**
- * Stores an operation and returns its id.
- * @param idempotencyKey optional; repeating a request with its key returns the existing id
- * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
- * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is unknown
- * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another operation is pending or running, or the key was used for another request
- * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
- */
+   * Stores an operation and returns its id.
+   *
+   * @param idempotencyKey optional; repeating a request with its key returns the existing id
+   * @throws org.failoverdashboard.regions.api.errors.InvalidInputException with all violations
+   * @throws org.failoverdashboard.regions.api.errors.NotInInventoryException if the cluster is
+   *     unknown
+   * @throws org.failoverdashboard.regions.api.errors.InventoryConflictException if another
+   *     operation is pending or running, or the key was used for another request
+   * @throws org.failoverdashboard.regions.api.ControlDatabaseException if it cannot be stored
+   */
   default UUID place(Request request, Actor by, @Nullable String idempotencyKey) {
     return place(request, by, Set.of(by.name()), idempotencyKey);
   }
 
   /**
- * Stores an operation for which several users are accountable.
- * @param responsible their names, including the creator of an API key; none of them can approve it
- */
+   * Stores an operation for which several users are accountable.
+   *
+   * @param responsible their names, including the creator of an API key; none of them can approve
+   *     it
+   */
   UUID place(Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey);
 
-  /**
- * Finds an operation by id.
- */
+  /** Finds an operation by id. */
   Optional<Operation> operation(UUID id);
 
   /**

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The progress of a region's evacuation, failback or failure.
+ *
  * @param drill whether it is a drill; for a failure, whether it was entirely simulated
  * @param place the requested region or failure domain
  * @param regions the codes of all affected regions
@@ -38,18 +39,14 @@ public record RegionMove(
     EVACUATE,
     /** Those that left come back. */
     RETURN,
-    /**
- * An unplanned failure of several primaries in the region.
- */
+    /** An unplanned failure of several primaries in the region. */
     LOSS
   }
 
   /** Of the whole move. */
   public enum Progress {
     MOVING,
-    /**
- * Paused until a user resumes it.
- */
+    /** Paused until a user resumes it. */
     HELD,
     /** Every cluster is where it was to be. */
     DONE,
@@ -74,26 +71,23 @@ public record RegionMove(
     WAITING,
     MOVING,
     MOVED,
-    /**
- * The cluster did not move; its message says why.
- */
+    /** The cluster did not move; its message says why. */
     LEFT,
-    /**
- * After a region failure, the cluster recovered without a failover.
- */
+    /** After a region failure, the cluster recovered without a failover. */
     CAME_BACK
   }
 
   /**
- * One cluster of a move.
- * @param home its original primary; null if deleted
- * @param primary its current primary, or null
- * @param operation the operation that moves it; null until submitted
- * @param incident the incident of its latest switchover, or null
- * @param incidents the incidents of all attempts
- * @param said the result or the reason for waiting, or null
- * @param replaced whether an automatic failover replaced its primary during the move
- */
+   * One cluster of a move.
+   *
+   * @param home its original primary; null if deleted
+   * @param primary its current primary, or null
+   * @param operation the operation that moves it; null until submitted
+   * @param incident the incident of its latest switchover, or null
+   * @param incidents the incidents of all attempts
+   * @param said the result or the reason for waiting, or null
+   * @param replaced whether an automatic failover replaced its primary during the move
+   */
   public record Member(
       String cluster,
       State state,

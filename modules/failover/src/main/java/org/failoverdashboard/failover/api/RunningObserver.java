@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One running Failover Dashboard instance, as registered in the control database.
+ *
  * @param run the id of this run, which changes on restart
  * @param here whether it is the local instance
  * @param startedAt its first heartbeat, by the control database's clock
@@ -22,8 +23,6 @@ public record RunningObserver(
     Duration age,
     boolean leads,
     @Nullable String region) {
-  /**
- * An instance without a heartbeat for this long counts as lost.
- */
+  /** An instance without a heartbeat for this long counts as lost. */
   public static final Duration LOST_AFTER = Duration.ofSeconds(10);
 }

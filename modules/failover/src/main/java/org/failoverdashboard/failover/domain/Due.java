@@ -5,13 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a scheduled switchover starts, waits or is canceled.
+ *
  * @param callOff the reason to cancel, or null
  * @param order whether to submit it now
  */
 public record Due(@Nullable String callOff, boolean order) {
-  /**
- * A grace period, because permissions are loaded only every few seconds.
- */
+  /** A grace period, because permissions are loaded only every few seconds. */
   public static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private static final Due NOTHING = new Due(null, false);
@@ -24,11 +23,12 @@ public record Due(@Nullable String callOff, boolean order) {
   }
 
   /**
- * Waits for an obstacle to clear until the window ends, but not for a lost permission.
- * @param obstacle what blocks the switchover, or null
- * @param barred why the requester lacks permission, or null
- * @param since how long the permission has been missing
- */
+   * Waits for an obstacle to clear until the window ends, but not for a lost permission.
+   *
+   * @param obstacle what blocks the switchover, or null
+   * @param barred why the requester lacks permission, or null
+   * @param since how long the permission has been missing
+   */
   public static Due of(
       Window window, @Nullable String obstacle, @Nullable String barred, Duration since) {
     return switch (window) {

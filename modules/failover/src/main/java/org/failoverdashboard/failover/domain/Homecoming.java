@@ -14,26 +14,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the switchover that fails a primary back to a preferred region, within the policy's hours.
- * @param key unique per cluster and day, so that a canceled failback is not rescheduled until the next day
+ *
+ * @param key unique per cluster and day, so that a canceled failback is not rescheduled until the
+ *     next day
  */
 public record Homecoming(Appointments.Request request, Node target, String key) {
   /** A region that has only just come back may go again. */
   private static final Duration WELL_FOR = Duration.ofMinutes(10);
 
-  /**
- * Spreads the clusters' start times over the first half of the hours.
- */
+  /** Spreads the clusters' start times over the first half of the hours. */
   private static final int SPREAD = 2;
 
-  /**
- * A scheduled switchover must be in the future.
- */
+  /** A scheduled switchover must be in the future. */
   private static final Duration SOON = Duration.ofSeconds(10);
 
   /**
- * Returns the failback, if the policy asks for one and a preferred standby has been stable.
- * @param closed the codes of closed regions
- */
+   * Returns the failback, if the policy asks for one and a preferred standby has been stable.
+   *
+   * @param closed the codes of closed regions
+   */
   public static Optional<Homecoming> of(
       ClusterObservations seen, Set<String> closed, Instant now, long nowNanos) {
     Cluster cluster = seen.cluster().closing(closed);

@@ -20,10 +20,20 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which replication slots to create, advance or drop, so that standbys find their slots after a promotion.
- * <p>Every promotable server holds a slot for each other node that uses one. An unused copy is advanced as its owner progresses. An unneeded slot is dropped. So is the slot of an unavailable owner once it exceeds the policy's limit; that owner then needs a new base backup.
- * <p>A slot is recreated if it is invalidated, reserves no WAL, or has a stale {@code xmin} from an owner that now streams elsewhere. Such an {@code xmin} reaches the primary (procarray.c, {@code GetReplicationHorizons}) and blocks VACUUM. An unavailable owner's slot is not recreated, because the owner needs its WAL.
- * <p>Invariants: a slot is dropped only if its owner is known, and never while it is active and retains WAL. No slot is advanced past its owner's flush position.
+ * Decides which replication slots to create, advance or drop, so that standbys find their slots
+ * after a promotion.
+ *
+ * <p>Every promotable server holds a slot for each other node that uses one. An unused copy is
+ * advanced as its owner progresses. An unneeded slot is dropped. So is the slot of an unavailable
+ * owner once it exceeds the policy's limit; that owner then needs a new base backup.
+ *
+ * <p>A slot is recreated if it is invalidated, reserves no WAL, or has a stale {@code xmin} from an
+ * owner that now streams elsewhere. Such an {@code xmin} reaches the primary (procarray.c, {@code
+ * GetReplicationHorizons}) and blocks VACUUM. An unavailable owner's slot is not recreated, because
+ * the owner needs its WAL.
+ *
+ * <p>Invariants: a slot is dropped only if its owner is known, and never while it is active and
+ * retains WAL. No slot is advanced past its owner's flush position.
  */
 public final class SlotRules {
   private static final String FROZEN = "it keeps VACUUM on the primary from removing rows";
@@ -39,10 +49,11 @@ public final class SlotRules {
   }
 
   /**
- * Returns the tasks; none unless the primary responded and is out of recovery.
- * @param servers the servers that just responded
- * @param known the slot name of each node, including unavailable ones
- */
+   * Returns the tasks; none unless the primary responded and is out of recovery.
+   *
+   * @param servers the servers that just responded
+   * @param known the slot name of each node, including unavailable ones
+   */
   public static List<SlotTask> tasks(
       Cluster cluster, List<SlotServer> servers, Map<NodeId, String> known) {
     boolean led =
@@ -113,8 +124,9 @@ public final class SlotRules {
   }
 
   /**
- * Returns the owner's flush position from its active slot on another server (walsender.c, {@code PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
- */
+   * Returns the owner's flush position from its active slot on another server (walsender.c, {@code
+   * PhysicalConfirmReceivedLocation}). Empty if there is none: the owner may return to this slot.
+   */
   private Optional<Lsn> confirmedElsewhere(SlotServer holder, Slot slot) {
     return servers.stream()
         .filter(other -> !other.node().equals(holder.node()))
@@ -124,9 +136,7 @@ public final class SlotRules {
         .max(Comparator.naturalOrder());
   }
 
-  /**
- * Returns whether only Failover Dashboard advances this slot.
- */
+  /** Returns whether only Failover Dashboard advances this slot. */
   private boolean rests(SlotServer holder, Slot slot) {
     return !slot.active() && (holder.inRecovery() || streamsElsewhere(holder, slot));
   }
@@ -178,8 +188,10 @@ public final class SlotRules {
   }
 
   /**
- * A {@code synchronized_standby_slots} value shared by all nodes names the primary's own slot too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must advance.
- */
+   * A {@code synchronized_standby_slots} value shared by all nodes names the primary's own slot
+   * too. Logical subscribers wait for it (slot.c, {@code StandbySlotsHaveCaughtup}), so it must
+   * advance.
+   */
   private static boolean isAwaitedOfItself(SlotServer holder, Slot slot, @Nullable Node owner) {
     return holder.node().equals(owner) && holder.awaited().contains(slot.name()) && !slot.lost();
   }
@@ -200,9 +212,7 @@ public final class SlotRules {
     return streamsElsewhere(holder, slot) ? "" : ": " + owner.name() + " needs a new base backup";
   }
 
-  /**
- * Returns the only node that uses the slot; null if there is none or several.
- */
+  /** Returns the only node that uses the slot; null if there is none or several. */
   private @Nullable Node owner(String slot) {
     List<Node> owners = owners(slot).toList();
     return owners.size() == 1 ? owners.getFirst() : null;

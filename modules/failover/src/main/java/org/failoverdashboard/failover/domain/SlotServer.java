@@ -8,6 +8,7 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 
 /**
  * The replication slots and related settings of one server.
+ *
  * @param ownSlot {@code primary_slot_name}; may be empty
  * @param upstream {@code primary_conninfo}; empty if unset or unreadable
  * @param awaited {@code synchronized_standby_slots}, from version 17

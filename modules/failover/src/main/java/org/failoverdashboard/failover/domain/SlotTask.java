@@ -3,9 +3,7 @@ package org.failoverdashboard.failover.domain;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/**
- * An idempotent maintenance action on a replication slot.
- */
+/** An idempotent maintenance action on a replication slot. */
 public sealed interface SlotTask {
   /** The server whose slot it is. */
   Node on();
@@ -15,20 +13,14 @@ public sealed interface SlotTask {
   /** A slot for a standby, keeping WAL from now on. */
   record Create(Node on, String slot, Node reader) implements SlotTask {}
 
-  /**
- * Releases the WAL that the slot's standby has flushed.
- */
+  /** Releases the WAL that the slot's standby has flushed. */
   record Advance(Node on, String slot, Lsn to) implements SlotTask {}
 
-  /**
- * Drops and recreates the slot.
- */
+  /** Drops and recreates the slot. */
   record Renew(Node on, String slot, String reason) implements SlotTask {}
 
   record Drop(Node on, String slot, String reason) implements SlotTask {}
 
-  /**
- * Warns of an inactive slot that retains much WAL or holds back VACUUM.
- */
+  /** Warns of an inactive slot that retains much WAL or holds back VACUUM. */
   record Warn(Node on, String slot, String reason) implements SlotTask {}
 }

@@ -13,7 +13,9 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects which of the leader instance's decisions about a failing cluster are recorded: each change, repeats at growing intervals, and the first after recovery. Not thread-safe.
+ * Selects which of the leader instance's decisions about a failing cluster are recorded: each
+ * change, repeats at growing intervals, and the first after recovery. Not thread-safe.
+ *
  * <p>Invariant: after sixty records of one failure, records are at least a second apart.
  */
 public final class Troubles {
@@ -31,9 +33,11 @@ public final class Troubles {
   private int recorded;
 
   /**
- * Returns whether to record this decision.
- * @param allowed the rate limit; it does not apply to a failover, and a rejected decision is tried again
- */
+   * Returns whether to record this decision.
+   *
+   * @param allowed the rate limit; it does not apply to a failover, and a rejected decision is
+   *     tried again
+   */
   public boolean worthRecording(Snapshot snapshot, Decision decision, BooleanSupplier allowed) {
     if (!snapshot.circumstances().leading()) {
       last = null;

@@ -20,14 +20,16 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Records the leader instance's decisions about a failing cluster with their snapshots, so that they can be replayed under another policy.
+ * Records the leader instance's decisions about a failing cluster with their snapshots, so that
+ * they can be replayed under another policy.
  */
 final class DecisionRecorder implements ClusterSupervisor.DecisionListener {
   static final String TYPE = "cluster.considered";
 
   /**
- * Serializing a snapshot takes milliseconds, and virtual threads are not preempted (JEP 444). The delay keeps that work out of the failover.
- */
+   * Serializing a snapshot takes milliseconds, and virtual threads are not preempted (JEP 444). The
+   * delay keeps that work out of the failover.
+   */
   private static final Duration AFTER_FAILOVER = Duration.ofSeconds(1);
 
   private final Consumer<DomainEvent> listeners;

@@ -14,14 +14,14 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Marks an incident as a drill if a simulated fault on the lab network caused it.
- * <p>Only the event changes. The supervisor does not know about simulations, so it handles a drill like any incident.
+ *
+ * <p>Only the event changes. The supervisor does not know about simulations, so it handles a drill
+ * like any incident.
  */
 final class DrillMarker implements Consumer<DomainEvent> {
   private static final String BEGIN = "incident.suspected";
 
-  /**
- * The faults that make a primary appear down.
- */
+  /** The faults that make a primary appear down. */
   private static final Set<SimulatedFault> CAUSES =
       EnumSet.of(SimulatedFault.OUTAGE, SimulatedFault.SILENCE, SimulatedFault.FLAPPING);
 

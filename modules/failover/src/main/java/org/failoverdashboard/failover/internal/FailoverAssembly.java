@@ -85,12 +85,11 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Wires the failover module together, with or without a container. The caller runs each {@link Duty} at its interval and passes in the observations.
+ * Wires the failover module together, with or without a container. The caller runs each {@link
+ * Duty} at its interval and passes in the observations.
  */
 public final class FailoverAssembly {
-  /**
- * The periodic tasks. Each first runs at startup.
- */
+  /** The periodic tasks. Each first runs at startup. */
   public enum Duty {
     LEAD(Duration.ofMillis(1_500)),
     RECORDS(Duration.ofSeconds(1)),
@@ -98,9 +97,7 @@ public final class FailoverAssembly {
     /** Each cluster has its turn every five seconds. */
     REHEARSE(Duration.ofMillis(500)),
     REHEARSE_RECORDS(Duration.ofSeconds(5)),
-    /**
- * Checks fenced former primaries.
- */
+    /** Checks fenced former primaries. */
     FENCES(Duration.ofSeconds(1)),
     SLOTS(Duration.ofSeconds(30)),
     /** Each cluster has its turn every half minute. */
@@ -118,16 +115,17 @@ public final class FailoverAssembly {
   }
 
   /**
- * The module's dependencies.
- * @param database the control database
- * @param events stores events in the same transaction as their change
- * @param control tracks the control database's availability
- * @param controlRegion its region code, if configured
- * @param authority checks permissions for scheduled switchovers
- * @param rejoinCommand the command template, if configured
- * @param rejoinLimit the command's timeout
- * @param listeners receive events; must not block
- */
+   * The module's dependencies.
+   *
+   * @param database the control database
+   * @param events stores events in the same transaction as their change
+   * @param control tracks the control database's availability
+   * @param controlRegion its region code, if configured
+   * @param authority checks permissions for scheduled switchovers
+   * @param rejoinCommand the command template, if configured
+   * @param rejoinLimit the command's timeout
+   * @param listeners receive events; must not block
+   */
   public record Surroundings(
       DataSource database,
       EventStore events,
@@ -147,16 +145,15 @@ public final class FailoverAssembly {
 
   private static final Logger LOG = System.getLogger(FailoverAssembly.class.getName());
 
-  /**
- * The burst size and rate limit for recorded decisions of all clusters.
- */
+  /** The burst size and rate limit for recorded decisions of all clusters. */
   private static final int CONSIDERED = 1_000;
 
   private static final double CONSIDERED_A_SECOND = 50;
 
   /**
- * Enough for a switchover to finish or roll back. Liberty waits 20 s (server.xml, {@code stopTimeout}).
- */
+   * Enough for a switchover to finish or roll back. Liberty waits 20 s (server.xml, {@code
+   * stopTimeout}).
+   */
   private static final Duration ENDS = Duration.ofSeconds(15);
 
   private final Surroundings given;
@@ -365,7 +362,6 @@ public final class FailoverAssembly {
         given.time());
   }
 
-  
   private Means means(ClusterId cluster) {
     return new Means(
         given.watches(),
@@ -407,24 +403,19 @@ public final class FailoverAssembly {
     return new Explainer(given.watches(), situation, readiness, given.controlRegion());
   }
 
-  /**
- * Sets the listener for readiness changes.
- */
+  /** Sets the listener for readiness changes. */
   public void onReadiness(Consumer<ReadinessChanged> listener) {
     readinessListener = listener;
   }
 
-  
   public ReadinessService readinessService() {
     return readiness;
   }
 
-  
   Supervisors supervisors() {
     return supervisors;
   }
 
-  
   public OrderService orderService() {
     return orders();
   }
@@ -442,9 +433,10 @@ public final class FailoverAssembly {
   }
 
   /**
- * Pauses or resumes Patroni too, if it manages the cluster.
- * @throws InventoryConflictException with Patroni's message if that fails
- */
+   * Pauses or resumes Patroni too, if it manages the cluster.
+   *
+   * @throws InventoryConflictException with Patroni's message if that fails
+   */
   public void pausing(PauseOrdered ordered) throws InterruptedException {
     Cluster cluster = ordered.cluster();
     if (!patroni.decides(cluster.id())) {
@@ -459,34 +451,27 @@ public final class FailoverAssembly {
     }
   }
 
-  
   public MoveService moveService() {
     return moves;
   }
 
-  
   public Appointments appointments() {
     return appointments;
   }
 
-  
   public Approvals approvals() {
     return approvals;
   }
 
-  
   public TakeOvers takeOvers() {
     return new RecordedTakeOvers(readiness, titles, emitter);
   }
 
-  
   public StormBrakeService stormBrakeService() {
     return recordedBrake;
   }
 
-  /**
- * Runs one periodic task.
- */
+  /** Runs one periodic task. */
   public void perform(Duty duty) {
     switch (duty) {
       case LEAD -> run("renew the leader lease", this::renewLease);
@@ -508,9 +493,7 @@ public final class FailoverAssembly {
     }
   }
 
-  /**
- * Passes an observation to its supervisor without blocking.
- */
+  /** Passes an observation to its supervisor without blocking. */
   public void observed(ClusterObserved observed) {
     supervisors.observed(observed);
   }
@@ -520,9 +503,7 @@ public final class FailoverAssembly {
     supervisors.reconcile();
   }
 
-  /**
- * Waits for running failovers, stops the supervisors and releases the leader lease.
- */
+  /** Waits for running failovers, stops the supervisors and releases the leader lease. */
   public void stop() {
     supervisors.takeNoOrders();
     try {
@@ -535,8 +516,9 @@ public final class FailoverAssembly {
   }
 
   /**
- * Waits for the supervisors, so that no primary is left quiesced. The timers have stopped, so this renews the lease while a failover or switchover is running.
- */
+   * Waits for the supervisors, so that no primary is left quiesced. The timers have stopped, so
+   * this renews the lease while a failover or switchover is running.
+   */
   private void awaitEnds() throws InterruptedException {
     long begun = given.time().nanoTime();
     long led = begun;

@@ -36,9 +36,7 @@ import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Produces the failover module's CDI beans.
- */
+/** Produces the failover module's CDI beans. */
 @ApplicationScoped
 class FailoverBeans {
   @Resource(lookup = "jdbc/control", shareable = false)

@@ -20,9 +20,7 @@ import jakarta.inject.Inject;
 import org.failoverdashboard.failover.internal.FailoverAssembly.Duty;
 import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 
-/**
- * Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes.
- */
+/** Runs the failover module's periodic tasks on EJB timers, and forwards inventory changes. */
 @Singleton
 @Startup
 @DependsOn("MonitoringTimers") // a failover that is running at shutdown needs the probes
@@ -35,9 +33,7 @@ public class FailoverTimers {
   @Inject private FailoverAssembly failover;
   @Resource private TimerService timers;
 
-  /**
- * Identifies timers by name, because the container serializes any other info on each call.
- */
+  /** Identifies timers by name, because the container serializes any other info on each call. */
   @PostConstruct
   void start() {
     failover.inventoryChanged();

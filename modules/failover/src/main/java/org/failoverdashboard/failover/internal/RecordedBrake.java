@@ -19,9 +19,7 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores releases of the mass-failover circuit breaker, so that every instance applies them.
- */
+/** Stores releases of the mass-failover circuit breaker, so that every instance applies them. */
 final class RecordedBrake implements StormBrakeService {
   private static final String INSERT =
       """
@@ -66,7 +64,7 @@ final class RecordedBrake implements StormBrakeService {
                     "The circuit breaker of instance "
                         + observer
                         + " has not tripped. Each instance has its own; send the request"
-+ " to one whose breaker has tripped."));
+                        + " to one whose breaker has tripped."));
     own(told.id());
     ControlSql.asking(() ->
         ControlSql.transaction(
@@ -81,8 +79,9 @@ final class RecordedBrake implements StormBrakeService {
   }
 
   /**
- * Applies a release from another instance, unless it predates the first read. Called every second.
- */
+   * Applies a release from another instance, unless it predates the first read. Called every
+   * second.
+   */
   void read() throws SQLException {
     UUID newest = newest();
     if (isNew(newest)) {
@@ -101,9 +100,7 @@ final class RecordedBrake implements StormBrakeService {
     lastOwn = id;
   }
 
-  /**
- * Ignores this instance's own release, which was already applied.
- */
+  /** Ignores this instance's own release, which was already applied. */
   private synchronized boolean isNew(@Nullable UUID newest) {
     boolean known = Objects.equals(newest, lastRead) || Objects.equals(newest, lastOwn);
     boolean isNew = read && newest != null && !known;

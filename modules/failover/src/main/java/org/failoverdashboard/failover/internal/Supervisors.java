@@ -30,15 +30,11 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Turns;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs one supervisor thread for each cluster in the inventory.
- */
+/** Runs one supervisor thread for each cluster in the inventory. */
 final class Supervisors implements FailoverCapability {
   private static final Logger LOG = System.getLogger(Supervisors.class.getName());
 
-  /**
- * The number of warm-up batches that cover all clusters.
- */
+  /** The number of warm-up batches that cover all clusters. */
   private static final int REHEARSALS = 10;
 
   private static final int REHEARSED_AT_ONCE = 2;
@@ -105,9 +101,7 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /**
- * Passes an observation to its supervisor without blocking.
- */
+  /** Passes an observation to its supervisor without blocking. */
   void observed(ClusterObserved observed) {
     Running supervised = running.get(observed.observations().cluster().id());
     if (supervised != null) {
@@ -115,9 +109,7 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /**
- * Sends a timer tick to every supervisor, because limits and guards expire.
- */
+  /** Sends a timer tick to every supervisor, because limits and guards expire. */
   void wakeAll() {
     running.values().forEach(supervised -> supervised.supervisor().timePasses());
   }
@@ -143,9 +135,7 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /**
- * Dispatches the pending operations, unless the instance is stopping.
- */
+  /** Dispatches the pending operations, unless the instance is stopping. */
   void readOrders() throws LedgerException {
     if (ending) {
       return;
@@ -158,20 +148,19 @@ final class Supervisors implements FailoverCapability {
     });
   }
 
-  /**
- * Dispatches the pending operations ahead of the periodic job.
- */
+  /** Dispatches the pending operations ahead of the periodic job. */
   void wakeForOrders() {
     try {
       readOrders();
     } catch (LedgerException later) {
-      LOG.log(Level.WARNING, "Could not read the pending operations; retrying in a second: {0}", later.reason());
+      LOG.log(
+          Level.WARNING,
+          "Could not read the pending operations; retrying in a second: {0}",
+          later.reason());
     }
   }
 
-  /**
- * Warms up the failover code. A few clusters per call are enough for that.
- */
+  /** Warms up the failover code. A few clusters per call are enough for that. */
   void rehearse() {
     List<ClusterId> some =
         rehearsing.next(running.keySet()).stream().limit(REHEARSED_AT_ONCE).toList();
@@ -183,14 +172,15 @@ final class Supervisors implements FailoverCapability {
     }
   }
 
-  /**
- * Runs a failover's statements on the control database as a dry run.
- */
+  /** Runs a failover's statements on the control database as a dry run. */
   void rehearseRecords() {
     String before = inTheWay;
     inTheWay = objection();
     if (inTheWay != null && !inTheWay.equals(before)) {
-      LOG.log(Level.WARNING, "Failover is not possible, because it could not be recorded: {0}", inTheWay);
+      LOG.log(
+          Level.WARNING,
+          "Failover is not possible, because it could not be recorded: {0}",
+          inTheWay);
     }
   }
 
@@ -211,16 +201,12 @@ final class Supervisors implements FailoverCapability {
     return Optional.ofNullable(inTheWay);
   }
 
-  /**
- * Stops dispatching operations.
- */
+  /** Stops dispatching operations. */
   void takeNoOrders() {
     ending = true;
   }
 
-  /**
- * Asks the supervisors to stop after any running failover.
- */
+  /** Asks the supervisors to stop after any running failover. */
   void end() {
     running.values().forEach(supervised -> supervised.supervisor().end());
   }
@@ -237,7 +223,10 @@ final class Supervisors implements FailoverCapability {
     ClusterSupervisor supervisor = supervisors.apply(cluster, new Bell(new Semaphore(0)));
     Consumer<RuntimeException> failures =
         unexpected ->
-            LOG.log(Level.ERROR, "The failover decision for cluster " + cluster + " failed", unexpected);
+            LOG.log(
+                Level.ERROR,
+                "The failover decision for cluster " + cluster + " failed",
+                unexpected);
     Thread thread = threads.newThread(() -> untilInterrupted(() -> supervisor.run(failures)));
     thread.setName("supervise-" + cluster);
     thread.start();

@@ -18,9 +18,9 @@ class DueTest {
     "OPEN,  no room,         , 0, false,",
     "OPEN,         , ann left, 9, false,",
     "OPEN,  no room, ann left, 10, false, ann left",
-    "OVER,         ,         , 0, false, nobody could carry it out within its window",
-    "OVER,  no room,         , 0, false, its window is over: no room",
-    "OVER,  no room, ann left, 0, false, its window is over: ann left",
+    "OVER,         ,         , 0, false, no leader instance started it within its window",
+    "OVER,  no room,         , 0, false, its window has ended: no room",
+    "OVER,  no room, ann left, 0, false, its window has ended: ann left",
   })
   void submitsWithinTheWindowAndCancelsAfterIt(
       Window window,

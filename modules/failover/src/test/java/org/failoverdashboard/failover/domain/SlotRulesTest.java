@@ -175,8 +175,8 @@ class SlotRulesTest {
             new Drop(
                 alpha,
                 "gamma",
-                "nobody streams by it and it keeps 1001 bytes of WAL, of 1000 that the policy"
-                    + " allows: gamma needs a new copy"));
+                "it is inactive and retains 1001 bytes of WAL; the policy allows 1000:"
+                    + " gamma needs a new base backup"));
   }
 
   @Test
@@ -238,7 +238,7 @@ class SlotRulesTest {
             new Warn(
                 beta,
                 "gamma",
-                "nobody streams by it, and it keeps VACUUM on the primary from removing rows"));
+                "it is inactive, and it keeps VACUUM on the primary from removing rows"));
 
     holds("beta", new Slot("gamma", false, new Lsn(75), LIMIT + 1, false, true));
     assertThat(tasks()).singleElement().isInstanceOf(Drop.class);
@@ -276,7 +276,7 @@ class SlotRulesTest {
     complete();
     holds("beta", new Slot("gamma", false, null, 0, false, false));
 
-    assertThat(tasks()).containsExactly(new Renew(beta, "gamma", "it kept no WAL"));
+    assertThat(tasks()).containsExactly(new Renew(beta, "gamma", "it reserved no WAL"));
   }
 
   @Test
@@ -289,7 +289,8 @@ class SlotRulesTest {
         new Slot("gamma", false, null, 0, true, false));
 
     assertThat(tasks())
-        .containsExactly(new Drop(alpha, "gamma", "it was invalidated: gamma needs a new copy"));
+        .containsExactly(
+            new Drop(alpha, "gamma", "it was invalidated: gamma needs a new base backup"));
   }
 
   /** On the primary it says what its standby still reads. */

@@ -27,7 +27,7 @@ class DrillMarkerTest {
 
     assertThat(told.getFirst().payload()).containsEntry("kind", "DRILL");
     assertThat(told.getFirst().reason())
-        .isEqualTo("it is gone (on purpose: outage on node orders-eu of orders, by ada)");
+        .isEqualTo("it is gone (simulated: outage on node orders-eu of orders, by ada)");
   }
 
   @Test

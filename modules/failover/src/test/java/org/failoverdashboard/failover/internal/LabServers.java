@@ -15,9 +15,7 @@ import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/**
- * Gives tests access to the lab's servers, as inventory nodes and directly as superuser.
- */
+/** Gives tests access to the lab's servers, as inventory nodes and directly as superuser. */
 public final class LabServers {
   /** The driver asks for a WAL sender only of servers that it knows to have them. */
   public static final String AS_RECEIVER =

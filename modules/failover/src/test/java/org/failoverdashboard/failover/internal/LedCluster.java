@@ -36,9 +36,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
-/**
- * A test cluster with a leader instance and the operation services.
- */
+/** A test cluster with a leader instance and the operation services. */
 public abstract class LedCluster extends OneCluster {
   public static final Actor ADMIN = Actor.person("admin");
 

@@ -28,9 +28,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A fake leader instance named {@code here}, with scripted observations.
- */
+/** A fake leader instance named {@code here}, with scripted observations. */
 @FunctionalInterface
 public interface Lookout extends ClusterWatches, Leadership {
   @Override

@@ -32,9 +32,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that a circuit breaker release applies once on every instance.
- */
+/** Tests that a circuit breaker release applies once on every instance. */
 class StormBrakeIT extends LedCluster {
   private static final StormBrake.Limits ANY_IS_A_STORM =
       new StormBrake.Limits(1, 1, Duration.ofMinutes(1), Duration.ofHours(1));
@@ -93,7 +91,7 @@ class StormBrakeIT extends LedCluster {
 
     assertThatThrownBy(() -> off.release(ADMIN, "why"))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("observer here is off");
+        .hasMessageContaining("instance here has not tripped");
     assertThatThrownBy(() -> brake("here", on).release(ADMIN, " "))
         .isInstanceOf(InvalidInputException.class);
     assertThat(on.on()).isTrue();

@@ -15,12 +15,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Exchanges votes on a primary's health with the other instances. It does so when the policy requires several votes, or when the primary may be unreachable for only some instances.
+ * Exchanges votes on a primary's health with the other instances. It does so when the policy
+ * requires several votes, or when the primary may be unreachable for only some instances.
  */
 final class Ballots {
-  /**
- * The interval for exchanges that no failover waits for.
- */
+  /** The interval for exchanges that no failover waits for. */
   private static final Duration BETWEEN = Duration.ofMillis(500);
 
   private record Exchanged(List<Vote> votes, Kind own, NodeId about, long atNanos) {}
@@ -39,16 +38,12 @@ final class Ballots {
     this.time = time;
   }
 
-  /**
- * Reads which primaries other instances suspect.
- */
+  /** Reads which primaries other instances suspect. */
   void listen() throws LedgerException {
     suspectedByOthers = electors.suspected();
   }
 
-  /**
- * Returns whether another instance suspects this cluster's primary.
- */
+  /** Returns whether another instance suspects this cluster's primary. */
   boolean awaited(ClusterId cluster) {
     return suspectedByOthers.contains(cluster);
   }
@@ -94,9 +89,7 @@ final class Ballots {
     return votes;
   }
 
-  /**
- * Returns only this instance's vote.
- */
+  /** Returns only this instance's vote. */
   List<Vote> own(Kind kind) {
     return List.of(new Vote(observer, kind));
   }

@@ -8,19 +8,16 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/**
- * Stores and reads the instances' votes on a primary's health.
- */
+/** Stores and reads the instances' votes on a primary's health. */
 public interface Electors {
   /**
- * Casts this instance's vote and returns all recent votes, including it.
- * @param about the current or intended primary; votes on other nodes are ignored
- */
+   * Casts this instance's vote and returns all recent votes, including it.
+   *
+   * @param about the current or intended primary; votes on other nodes are ignored
+   */
   List<Vote> castAndRead(ClusterId cluster, NodeId about, Diagnosis diagnosis)
       throws LedgerException;
 
-  /**
- * Returns the clusters whose primary another instance has recently voted down.
- */
+  /** Returns the clusters whose primary another instance has recently voted down. */
   Set<ClusterId> suspected() throws LedgerException;
 }

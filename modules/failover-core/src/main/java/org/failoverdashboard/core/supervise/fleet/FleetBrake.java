@@ -18,7 +18,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mass-failover circuit breaker of this instance. The leader instance emits one event when it trips and one when it clears.
+ * The mass-failover circuit breaker of this instance. The leader instance emits one event when it
+ * trips and one when it clears.
  */
 public final class FleetBrake {
   private final StormBrake brake;
@@ -52,25 +53,22 @@ public final class FleetBrake {
   }
 
   /**
- * Evaluates the fleet.
- * @return the mass failure; null if the breaker has not tripped
- */
+   * Evaluates the fleet.
+   *
+   * @return the mass failure; null if the breaker has not tripped
+   */
   @Nullable Storm look(List<ClusterObserved> fleet) {
     Optional<Storm> storm = brake.look(view(fleet), time.nanoTime());
     tell(storm);
     return storm.orElse(null);
   }
 
-  /**
- * Returns the mass failure found by the last evaluation, if any.
- */
+  /** Returns the mass failure found by the last evaluation, if any. */
   public Optional<Storm> storm() {
     return brake.storm(time.nanoTime());
   }
 
-  /**
- * Returns the mass failure that losing these nodes would cause, or null.
- */
+  /** Returns the mass failure that losing these nodes would cause, or null. */
   @Nullable Storm foresee(List<ClusterObserved> fleet, Predicate<Node> lost) {
     long now = time.nanoTime();
     return brake.foresee(view(fleet).without(lost, now), now).orElse(null);
@@ -80,9 +78,7 @@ public final class FleetBrake {
     return FleetView.of(fleet, regions.get());
   }
 
-  /**
- * Creates the event for a manual release; empty if the breaker has not tripped.
- */
+  /** Creates the event for a manual release; empty if the breaker has not tripped. */
   public Optional<DomainEvent> releasing(Actor operator, String reason) {
     return storm()
         .map(was ->
@@ -96,18 +92,17 @@ public final class FleetBrake {
                     "lasting_ms", was.lasting().toMillis())));
   }
 
-  /**
- * Releases the breaker after its event has been stored.
- */
+  /** Releases the breaker after its event has been stored. */
   public void release(DomainEvent recorded) {
     takeOff();
     emitter.tell(recorded);
   }
 
   /**
- * Releases the breaker without an event.
- * @return whether it had tripped
- */
+   * Releases the breaker without an event.
+   *
+   * @return whether it had tripped
+   */
   public boolean takeOff() {
     boolean released = brake.release();
     if (released) {
@@ -123,7 +118,8 @@ public final class FleetBrake {
   private synchronized void tell(Optional<Storm> storm) {
     if (storm.isEmpty() && told) {
       told = false;
-      String reason = "all clusters have recovered, or a region failure explains the remaining failures";
+      String reason =
+          "all clusters have recovered, or a region failure explains the remaining failures";
       emitter.writeOfFleet("fleet.storm_brake_ended", observer, reason, Map.of());
     } else if (storm.isPresent() && !told && leadership.leading()) {
       told = true;

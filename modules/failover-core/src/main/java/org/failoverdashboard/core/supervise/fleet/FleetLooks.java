@@ -13,20 +13,20 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the view of all clusters that routine decisions share. During a region failure, rebuilding it for each decision would be too expensive. A failover never starts from a cached view.
+ * Caches the view of all clusters that routine decisions share. During a region failure, rebuilding
+ * it for each decision would be too expensive. A failover never starts from a cached view.
  */
 final class FleetLooks {
-  /**
- * The cache lifetime grows with the fleet, which keeps the CPU share constant.
- */
+  /** The cache lifetime grows with the fleet, which keeps the CPU share constant. */
   private static final int CLUSTERS_A_MILLISECOND = 20;
 
   /**
- * One view of the fleet.
- * @param storm the circuit breaker's result for this view
- * @param suspected the number of suspected primaries
- * @param lostTogether cached results per pair of regions
- */
+   * One view of the fleet.
+   *
+   * @param storm the circuit breaker's result for this view
+   * @param suspected the number of suspected primaries
+   * @param lostTogether cached results per pair of regions
+   */
   record Look(
       FleetView fleet,
       @Nullable Storm storm,
@@ -55,9 +55,7 @@ final class FleetLooks {
     this.time = time;
   }
 
-  /**
- * Returns the cached view with the current circuit breaker state.
- */
+  /** Returns the cached view with the current circuit breaker state. */
   Look shared() {
     Look look = last;
     return look != null && time.nanoTime() - look.untilNanos() < 0

@@ -13,19 +13,16 @@ import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Reads unfinished failovers, open incidents and pending operations from the control database, and passes them to the supervisors.
+ * Reads unfinished failovers, open incidents and pending operations from the control database, and
+ * passes them to the supervisors.
  */
 public final class Handover {
-  /**
- * Receives the unfinished work.
- */
+  /** Receives the unfinished work. */
   public interface Heirs {
     /** A failover is recorded as running. */
     void carryOn(ClusterId cluster, Claim claim);
 
-    /**
- * Receives an open incident.
- */
+    /** Receives an open incident. */
     void inherit(ClusterId cluster, ToldIncident incident);
   }
 
@@ -39,9 +36,7 @@ public final class Handover {
     this.situation = situation;
   }
 
-  /**
- * Reads the unfinished work. Called about once a second.
- */
+  /** Reads the unfinished work. Called about once a second. */
   public void read(Heirs supervised) throws LedgerException {
     records.sinceLast().forEach(situation::lastFailoverEnded);
     situation.listen();
@@ -66,16 +61,12 @@ public final class Handover {
     }
   }
 
-  /**
- * Drops failovers that another instance ended, or whose end was committed without a response.
- */
+  /** Drops failovers that another instance ended, or whose end was committed without a response. */
   private void forgetEnded(Set<ClusterId> begun, Collection<ClusterId> running) {
     begun.stream().filter(cluster -> !running.contains(cluster)).forEach(situation::failoverEnded);
   }
 
-  /**
- * Dispatches the pending operations. Called once a second, and after each local request.
- */
+  /** Dispatches the pending operations. Called once a second, and after each local request. */
   public void orders(BiConsumer<ClusterId, PlacedOrder> supervised) throws LedgerException {
     if (!leadership.leading()) {
       return;

@@ -6,7 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the leader lease locally between renewals.
- * <p>Invariant: the local lease expires well before the one in the control database, whose clock is authoritative.
+ *
+ * <p>Invariant: the local lease expires well before the one in the control database, whose clock is
+ * authoritative.
  */
 public abstract class LeaseBelief implements Leadership {
   /** What each renewal asks for. */
@@ -24,10 +26,11 @@ public abstract class LeaseBelief implements Leadership {
   }
 
   /**
- * Stores the result of a renewal.
- * @param askedNanos when the request was sent, the earliest start of the lease
- * @param token 0 if another instance holds the lease
- */
+   * Stores the result of a renewal.
+   *
+   * @param askedNanos when the request was sent, the earliest start of the lease
+   * @param token 0 if another instance holds the lease
+   */
   protected final void renewed(long askedNanos, long token) {
     held = token == 0 ? null : new Held(token, askedNanos + TTL.minus(MARGIN).toNanos());
   }

@@ -11,8 +11,11 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
- * Queues simultaneous failovers by cluster importance and admits a few at a time. Running all at once would make the first cluster recover as late as the last.
- * <p>A hung failover loses its slot, so at least {@link #AT_ONCE} start in every {@link #HELD}. Times are monotonic. This class is thread-safe.
+ * Queues simultaneous failovers by cluster importance and admits a few at a time. Running all at
+ * once would make the first cluster recover as late as the last.
+ *
+ * <p>A hung failover loses its slot, so at least {@link #AT_ONCE} start in every {@link #HELD}.
+ * Times are monotonic. This class is thread-safe.
  */
 public final class Precedence {
   public static final int AT_ONCE = 8;
@@ -20,14 +23,10 @@ public final class Precedence {
   /** Twice what an undisturbed failover takes (docs/benchmarks.md, Results). */
   public static final Duration HELD = Duration.ofMillis(250);
 
-  /**
- * How long a slot is reserved for a more important cluster that has just failed.
- */
+  /** How long a slot is reserved for a more important cluster that has just failed. */
   static final Duration EXPECTED = Duration.ofMillis(100);
 
-  /**
- * The minimum duration of one batch of failovers.
- */
+  /** The minimum duration of one batch of failovers. */
   private static final Duration ROUND = Duration.ofMillis(20);
 
   /**
@@ -38,9 +37,7 @@ public final class Precedence {
   private final Map<ClusterId, Long> begunNanos = new HashMap<>();
   private final Map<ClusterId, Waiting> waiting = new HashMap<>();
 
-  /**
- * Takes a slot and returns zero, or returns how long to wait before the next attempt.
- */
+  /** Takes a slot and returns zero, or returns how long to wait before the next attempt. */
   public synchronized Duration wait(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
     begunNanos.values().removeIf(begun -> nowNanos - begun > HELD.toNanos());
     waiting.values().removeIf(other -> nowNanos - other.untilNanos() > HELD.toNanos());
@@ -58,16 +55,12 @@ public final class Precedence {
     return Duration.ZERO;
   }
 
-  /**
- * Frees the cluster's slot.
- */
+  /** Frees the cluster's slot. */
   synchronized void ended(ClusterId cluster) {
     begunNanos.remove(cluster);
   }
 
-  /**
- * Counts the clusters that are ahead in the queue.
- */
+  /** Counts the clusters that are ahead in the queue. */
   private long before(Cluster cluster, List<ClusterObserved> fleet, long nowNanos) {
     Stream<Cluster> expected =
         fleet.stream()

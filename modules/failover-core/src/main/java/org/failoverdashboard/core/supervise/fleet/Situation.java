@@ -33,10 +33,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds decision snapshots, and holds the instance-wide state that they include, such as running failovers and closed regions.
+ * Builds decision snapshots, and holds the instance-wide state that they include, such as running
+ * failovers and closed regions.
  */
 public final class Situation {
-  
+
   private static final Backoff FENCE_RETRY =
       new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
@@ -79,9 +80,7 @@ public final class Situation {
     this.startedNanos = time.nanoTime();
   }
 
-  /**
- * Notes a failed fencing attempt, so that other decisions proceed until the retry.
- */
+  /** Notes a failed fencing attempt, so that other decisions proceed until the retry. */
   public void notFenced(NodeId node, String why) {
     NotFenced before = notFenced.get(node);
     int failures = before == null ? 0 : before.failures();
@@ -107,16 +106,12 @@ public final class Situation {
         .toList();
   }
 
-  /**
- * Returns how long this cluster must wait in the failover queue.
- */
+  /** Returns how long this cluster must wait in the failover queue. */
   public Duration forOthers(Cluster cluster) {
     return precedence.wait(cluster, watches.all(), time.nanoTime());
   }
 
-  /**
- * Frees the cluster's slot in the failover queue.
- */
+  /** Frees the cluster's slot in the failover queue. */
   public void madeRoom(ClusterId cluster) {
     precedence.ended(cluster);
   }
@@ -126,9 +121,7 @@ public final class Situation {
     running.add(cluster);
   }
 
-  /**
- * Returns whether this instance is the leader and is executing a failover or switchover.
- */
+  /** Returns whether this instance is the leader and is executing a failover or switchover. */
   public boolean isActing() {
     return leadership.leading() && !running.isEmpty();
   }
@@ -137,40 +130,34 @@ public final class Situation {
     return leadership.leading() && running.contains(cluster);
   }
 
-  /**
- * Returns the clusters with an unfinished failover that this instance started.
- */
+  /** Returns the clusters with an unfinished failover that this instance started. */
   Set<ClusterId> failoversBegun() {
     return Set.copyOf(running);
   }
 
-  /**
- * Notes that the control database no longer lists the failover as running.
- */
+  /** Notes that the control database no longer lists the failover as running. */
   void failoverEnded(ClusterId cluster) {
     running.remove(cluster);
   }
 
-  /**
- * Notes an abandoned failover, which starts no cool-down.
- */
+  /** Notes an abandoned failover, which starts no cool-down. */
   public void failoverAbandoned(ClusterId cluster) {
     running.remove(cluster);
     madeRoom(cluster);
   }
 
-  /**
- * Notes a completed failover and starts the cool-down.
- */
+  /** Notes a completed failover and starts the cool-down. */
   public void failoverCompleted(ClusterId cluster) {
     running.remove(cluster);
     lastFailoverEnded(cluster, Duration.ZERO);
   }
 
   /**
- * Registers a rejoin command. A failover and a rejoin each register first and then check for the other, so at least one sees the conflict.
- * @return false if a failover is running
- */
+   * Registers a rejoin command. A failover and a rejoin each register first and then check for the
+   * other, so at least one sees the conflict.
+   *
+   * @return false if a failover is running
+   */
   public boolean workBegins(ClusterId cluster, NodeId node) {
     workedOn.put(node, time.nanoTime());
     if (!running.contains(cluster)) {
@@ -184,16 +171,12 @@ public final class Situation {
     workedOn.remove(node);
   }
 
-  /**
- * Returns the nodes with a running rejoin command.
- */
+  /** Returns the nodes with a running rejoin command. */
   public Set<NodeId> workedOn() {
     return Set.copyOf(workedOn.keySet());
   }
 
-  /**
- * Returns the nodes whose rejoin command started within this time.
- */
+  /** Returns the nodes whose rejoin command started within this time. */
   public Set<NodeId> workedOnSince(Duration ago) {
     long from = time.nanoTime() - ago.toNanos();
     return workedOn.entrySet().stream()
@@ -202,9 +185,7 @@ public final class Situation {
         .collect(toUnmodifiableSet());
   }
 
-  /**
- * Returns the nodes whose rejoin command has not yet restarted them as standbys.
- */
+  /** Returns the nodes whose rejoin command has not yet restarted them as standbys. */
   public Set<NodeId> beingReplaced(ClusterId cluster) {
     List<NodeObservations> seen =
         watches.cluster(cluster).map(it -> it.observations().nodes()).orElse(List.of());
@@ -225,16 +206,12 @@ public final class Situation {
     return seenNanos - ran.toNanos() - begunNanos > 0;
   }
 
-  /**
- * Notes the age of the cluster's last completed failover on any instance.
- */
+  /** Notes the age of the cluster's last completed failover on any instance. */
   void lastFailoverEnded(ClusterId cluster, Duration ago) {
     lastFailoverNanos.merge(cluster, time.nanoTime() - ago.toNanos(), Math::max);
   }
 
-  /**
- * Sets the nodes that other instances are promoting.
- */
+  /** Sets the nodes that other instances are promoting. */
   public void promoting(Map<ClusterId, NodeId> newest) {
     promoting.keySet().retainAll(newest.keySet());
     promoting.putAll(newest);
@@ -249,16 +226,12 @@ public final class Situation {
     return closed;
   }
 
-  /**
- * Sets the known instances.
- */
+  /** Sets the known instances. */
   public void observers(List<KnownObserver> all) {
     watchers = List.copyOf(all);
   }
 
-  /**
- * Returns whether no other instance is running.
- */
+  /** Returns whether no other instance is running. */
   public boolean isAlone() {
     return watchers.stream().allMatch(it -> it.silent() || it.name().equals(watches.observer()));
   }
@@ -271,8 +244,10 @@ public final class Situation {
   }
 
   /**
- * Returns the number of voters after excluding instances that were lost with the primary's region or failure domain; null if none is excluded. An isolated instance also sees other regions as down, and must not become a quorum by itself.
- */
+   * Returns the number of voters after excluding instances that were lost with the primary's region
+   * or failure domain; null if none is excluded. An isolated instance also sees other regions as
+   * down, and must not become a quorum by itself.
+   */
   private @Nullable Integer electors(ClusterObserved seen, Supplier<Look> look) {
     List<KnownObserver> silent = watchers.stream().filter(KnownObserver::silent).toList();
     if (silent.isEmpty() || !seen.diagnosis().kind().lost()) {
@@ -298,16 +273,12 @@ public final class Situation {
     return snapshot(seen, votes(seen), looks::fresh);
   }
 
-  /**
- * Builds a snapshot from the cached fleet view. Check {@link #stillHolds} before a failover.
- */
+  /** Builds a snapshot from the cached fleet view. Check {@link #stillHolds} before a failover. */
   public Snapshot routine(ClusterObserved seen) {
     return snapshot(seen, votes(seen), looks::shared);
   }
 
-  /**
- * Returns whether a fresh fleet view confirms the snapshot.
- */
+  /** Returns whether a fresh fleet view confirms the snapshot. */
   public boolean stillHolds(Snapshot routine) {
     Circumstances then = routine.circumstances();
     Circumstances now =
@@ -316,31 +287,23 @@ public final class Situation {
     return now.storm() == null && Objects.equals(now.electors(), then.electors());
   }
 
-  /**
- * Returns the number of suspected primaries in the cached fleet view.
- */
+  /** Returns the number of suspected primaries in the cached fleet view. */
   public long suspected() {
     return looks.shared().suspected();
   }
 
-  /**
- * Returns the mass failure that losing these nodes would cause, or null.
- */
+  /** Returns the mass failure that losing these nodes would cause, or null. */
   public @Nullable Storm foresee(Predicate<Node> lost) {
     return brake.foresee(watches.all(), lost);
   }
 
-  /**
- * Builds a snapshot with the mass failure that losing this primary would cause.
- */
+  /** Builds a snapshot with the mass failure that losing this primary would cause. */
   public Snapshot ifPrimaryLost(ClusterObserved seen) {
     NodeId primary = seen.observations().cluster().primary();
     return snapshot(seen).inStorm(foresee(node -> node.id().equals(primary)));
   }
 
-  /**
- * Builds a snapshot from memory, without other instances' votes.
- */
+  /** Builds a snapshot from memory, without other instances' votes. */
   public Snapshot glance(ClusterObserved seen) {
     return snapshot(seen, own(seen), looks::fresh);
   }
@@ -352,16 +315,12 @@ public final class Situation {
         .closing(closed);
   }
 
-  /**
- * Returns whether another instance is waiting for this instance's vote.
- */
+  /** Returns whether another instance is waiting for this instance's vote. */
   public boolean awaited(ClusterId cluster) {
     return promoting.containsKey(cluster) || ballots.awaited(cluster);
   }
 
-  /**
- * Votes on the node that another instance is promoting.
- */
+  /** Votes on the node that another instance is promoting. */
   public void testify(ClusterObserved seen) {
     NodeId promoted = promoting.get(seen.observations().cluster().id());
     if (promoted != null && !promoted.equals(seen.observations().cluster().primary())) {
@@ -369,9 +328,7 @@ public final class Situation {
     }
   }
 
-  /**
- * Evaluates the fleet only during a failure.
- */
+  /** Evaluates the fleet only during a failure. */
   private Circumstances circumstances(ClusterObserved seen, Supplier<Look> fleet) {
     Look look = seen.diagnosis().kind().lost() || brake.on() ? fleet.get() : null;
     return new Circumstances(
@@ -391,16 +348,12 @@ public final class Situation {
     return ended == null ? null : Duration.ofNanos(time.nanoTime() - ended);
   }
 
-  /**
- * Returns the relevant votes, starting with this instance's.
- */
+  /** Returns the relevant votes, starting with this instance's. */
   public List<Vote> votes(ClusterObserved seen) {
     return ballots.of(seen);
   }
 
-  /**
- * Reads which primaries other instances suspect.
- */
+  /** Reads which primaries other instances suspect. */
   public void listen() throws LedgerException {
     ballots.listen();
   }
@@ -410,9 +363,10 @@ public final class Situation {
   }
 
   /**
- * An instance that is registered in the control database.
- * @param region its region code; null if not configured
- * @param silent whether its heartbeat is overdue
- */
+   * An instance that is registered in the control database.
+   *
+   * @param region its region code; null if not configured
+   * @param silent whether its heartbeat is overdue
+   */
   public record KnownObserver(String name, @Nullable String region, boolean silent) {}
 }

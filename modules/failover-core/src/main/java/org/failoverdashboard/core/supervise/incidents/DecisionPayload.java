@@ -7,9 +7,7 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Veto;
 
-/**
- * Converts a decision, with its votes, vetoes and candidates, to an event payload.
- */
+/** Converts a decision, with its votes, vetoes and candidates, to an event payload. */
 public final class DecisionPayload {
   private DecisionPayload() {}
 

@@ -10,9 +10,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates domain events and passes them to the listeners without blocking.
- */
+/** Creates domain events and passes them to the listeners without blocking. */
 public final class EventEmitter {
   private final Consumer<DomainEvent> listeners;
   private final Ids ids;
@@ -37,9 +35,7 @@ public final class EventEmitter {
     return time.now().minusNanos(time.nanoTime() - nanos);
   }
 
-  /**
- * Emits a cluster event with the current time.
- */
+  /** Emits a cluster event with the current time. */
   public void write(
       String cluster,
       String type,
@@ -50,31 +46,23 @@ public final class EventEmitter {
     write(cluster, type, time.now(), actor, incident, reason, payload);
   }
 
-  /**
- * Emits a fleet-wide event with the current time.
- */
+  /** Emits a fleet-wide event with the current time. */
   public void writeOfFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
     tell(ofFleet(type, actor, reason, payload));
   }
 
-  /**
- * Creates a fleet-wide event. Store it, then pass it to {@link #tell}.
- */
+  /** Creates a fleet-wide event. Store it, then pass it to {@link #tell}. */
   public DomainEvent ofFleet(String type, Actor actor, String reason, Map<String, Object> payload) {
     return new DomainEvent(ids.next(), "system", type, time.now(), actor, null, reason, payload);
   }
 
-  /**
- * Creates a cluster event. Store it, then pass it to {@link #tell}.
- */
+  /** Creates a cluster event. Store it, then pass it to {@link #tell}. */
   public DomainEvent event(
       String cluster, String type, Actor actor, String reason, Map<String, Object> payload) {
     return event(ids.next(), cluster, type, actor, reason, payload);
   }
 
-  /**
- * Creates an event with a given id. An operation shares the id of its first event.
- */
+  /** Creates an event with a given id. An operation shares the id of its first event. */
   public DomainEvent event(
       UUID id,
       String cluster,
@@ -86,16 +74,12 @@ public final class EventEmitter {
     return new DomainEvent(id, stream, type, time.now(), actor, null, reason, payload);
   }
 
-  /**
- * Passes an event to the listeners. The event store ignores duplicates by id.
- */
+  /** Passes an event to the listeners. The event store ignores duplicates by id. */
   public void tell(DomainEvent event) {
     listeners.accept(event);
   }
 
-  /**
- * Emits a backdated event.
- */
+  /** Emits a backdated event. */
   public void write(
       String cluster,
       String type,
@@ -107,9 +91,7 @@ public final class EventEmitter {
     write(ids.next(), cluster, type, at, actor, incident, reason, payload);
   }
 
-  /**
- * Emits the first event of an incident, which shares the incident's id.
- */
+  /** Emits the first event of an incident, which shares the incident's id. */
   void begin(
       UUID incident,
       String cluster,

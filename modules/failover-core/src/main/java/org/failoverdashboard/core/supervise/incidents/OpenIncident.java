@@ -26,12 +26,11 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Emits the events of one open incident. The first event is emitted only once the suspicion has lasted or is confirmed, and is backdated to the start of the failure.
+ * Emits the events of one open incident. The first event is emitted only once the suspicion has
+ * lasted or is confirmed, and is backdated to the start of the failure.
  */
 public final class OpenIncident {
-  /**
- * The incident kind for a primary that responds but does not complete writes.
- */
+  /** The incident kind for a primary that responds but does not complete writes. */
   private static final String STALL = "STALL";
 
   private final UUID id;
@@ -48,10 +47,10 @@ public final class OpenIncident {
   private boolean endsHere;
 
   /**
- * @param primary the suspected node's name; empty if there is no primary
- * @param region its region; empty if already recorded
- * @param sinceNanos when it became unusable; empty if this instance did not observe that
- */
+   * @param primary the suspected node's name; empty if there is no primary
+   * @param region its region; empty if already recorded
+   * @param sinceNanos when it became unusable; empty if this instance did not observe that
+   */
   public OpenIncident(
       UUID id,
       String cluster,
@@ -74,39 +73,34 @@ public final class OpenIncident {
     return id;
   }
 
-  /**
- * Returns whether the incident has lasted this long. A resumed incident always has.
- */
+  /** Returns whether the incident has lasted this long. A resumed incident always has. */
   public boolean lasts(Duration atLeast) {
     return sinceNanos.isEmpty() || emitter.nanoTime() - sinceNanos.getAsLong() >= atLeast.toNanos();
   }
 
   /**
- * Adds the age in ms if this instance observed the start. Measuring from a takeover would understate the outage, so readers then use the event times.
- */
+   * Adds the age in ms if this instance observed the start. Measuring from a takeover would
+   * understate the outage, so readers then use the event times.
+   */
   Map<String, Object> aged(Map<String, Object> payload) {
     return with("elapsed_ms", sinceNanos, payload);
   }
 
   /**
- * Marks the start of the write outage, which in a switchover follows the start of the incident.
- */
+   * Marks the start of the write outage, which in a switchover follows the start of the incident.
+   */
   void outageBegins() {
     outageSinceNanos = OptionalLong.of(emitter.nanoTime());
   }
 
-  /**
- * Sets the observed start of the outage. Ignored once it is recorded, and after a takeover.
- */
+  /** Sets the observed start of the outage. Ignored once it is recorded, and after a takeover. */
   public void outageBegan(OptionalLong nanos) {
     if (sinceNanos.isPresent() && !told.contains(IncidentPhase.QUIESCED)) {
       outageSinceNanos = OptionalLong.of(nanos.orElseGet(emitter::nanoTime));
     }
   }
 
-  /**
- * Adds the duration of the write outage in ms, if this instance observed its start.
- */
+  /** Adds the duration of the write outage in ms, if this instance observed its start. */
   public Map<String, Object> withOutage(String name, Map<String, Object> payload) {
     return with(name, outageSinceNanos, payload);
   }
@@ -126,9 +120,7 @@ public final class OpenIncident {
     return primary;
   }
 
-  /**
- * Returns whether the control database lists the incident as open.
- */
+  /** Returns whether the control database lists the incident as open. */
   public boolean kept() {
     return kept;
   }
@@ -137,16 +129,12 @@ public final class OpenIncident {
     kept = now;
   }
 
-  /**
- * Returns whether this instance must close the incident, because no other may know it.
- */
+  /** Returns whether this instance must close the incident, because no other may know it. */
   public boolean endsHere() {
     return endsHere;
   }
 
-  /**
- * Notes that the incident was emitted but could not be stored.
- */
+  /** Notes that the incident was emitted but could not be stored. */
   public void endHere() {
     endsHere = true;
   }
@@ -156,9 +144,7 @@ public final class OpenIncident {
     return told.contains(IncidentPhase.AWAITING_STANDBY) && !told.contains(IncidentPhase.WRITABLE);
   }
 
-  /**
- * Notes that the first event was emitted earlier.
- */
+  /** Notes that the first event was emitted earlier. */
   public void carriedOn() {
     told.add(IncidentPhase.SUSPECTED);
   }
@@ -202,9 +188,10 @@ public final class OpenIncident {
   }
 
   /**
- * Emits a blocked event, unless its rule and guards are unchanged.
- * @param actsIn the time until the automatic failover; empty if none will start
- */
+   * Emits a blocked event, unless its rule and guards are unchanged.
+   *
+   * @param actsIn the time until the automatic failover; empty if none will start
+   */
   public void blocked(Decision decision, Optional<Duration> actsIn) {
     List<String> guards = decision.vetoes().stream().map(Veto::guard).toList();
     Map<String, Object> payload = DecisionPayload.of(decision);
@@ -241,23 +228,17 @@ public final class OpenIncident {
     }
   }
 
-  /**
- * Returns the event type of a phase.
- */
+  /** Returns the event type of a phase. */
   public static String type(IncidentPhase phase) {
     return "incident." + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /**
- * Returns a listener that records a failover's progress in this incident.
- */
+  /** Returns a listener that records a failover's progress in this incident. */
   public SwitchoverReport report(String of, long term) {
     return new PhaseReport(this, of, term);
   }
 
-  /**
- * Records a failover's progress as incident events.
- */
+  /** Records a failover's progress as incident events. */
   private static final class PhaseReport implements SwitchoverReport {
     private final OpenIncident incident;
     private final EventEmitter emitter;

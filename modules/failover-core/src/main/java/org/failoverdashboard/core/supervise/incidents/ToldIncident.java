@@ -5,6 +5,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 
 /**
  * Identifies an open incident whose first event has been recorded.
+ *
  * @param primary the suspected node's name; empty if there was no primary
  */
 public record ToldIncident(UUID id, ClusterId cluster, String primary) {}

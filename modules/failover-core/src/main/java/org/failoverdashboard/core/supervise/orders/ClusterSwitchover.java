@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored state of a switchover from a main cluster to its standby cluster.
+ *
  * @param to the standby cluster
  * @param begun null before the first step
  * @param late whether it started too long ago to be continued
@@ -17,13 +18,9 @@ public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean lat
     this(to, begun, false);
   }
 
-  /**
- * The changes sent to Patroni. Each is recorded first.
- */
+  /** The changes sent to Patroni. Each is recorded first. */
   public enum Step {
-    /**
- * The standby cluster streams directly from the primary, not through a load balancer.
- */
+    /** The standby cluster streams directly from the primary, not through a load balancer. */
     AIMED,
     /** The main cluster becomes a standby cluster. */
     DEMOTED,
@@ -34,10 +31,11 @@ public record ClusterSwitchover(ClusterId to, @Nullable Begun begun, boolean lat
   }
 
   /**
- * The progress of a started switchover.
- * @param leader the main cluster's leader, whose WAL the standby cluster must receive
- * @param before the standby cluster's previous upstream
- */
+   * The progress of a started switchover.
+   *
+   * @param leader the main cluster's leader, whose WAL the standby cluster must receive
+   * @param before the standby cluster's previous upstream
+   */
   public record Begun(Step step, UUID incident, NodeId leader, StandbyConfig before) {
     Begun at(Step next) {
       return new Begun(next, incident, leader, before);

@@ -32,8 +32,8 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Switches over from a Patroni main cluster to its standby cluster. Patroni demotes and promotes a cluster
- * when its dynamic configuration says so ({@code process_healthy_cluster} in its {@code
+ * Switches over from a Patroni main cluster to its standby cluster. Patroni demotes and promotes a
+ * cluster when its dynamic configuration says so ({@code process_healthy_cluster} in its {@code
  * patroni/ha.py}).
  *
  * <pre>
@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * BACK      the main cluster is the main one              it is writable                 again
  * </pre>
  *
- * <p>Invariant: a step is recorded before it is sent, and of PROMOTED and BACK only one ever
- * is. So any leader instance can resume it, and the two clusters never both accept writes.
+ * <p>Invariant: a step is recorded before it is sent, and of PROMOTED and BACK only one ever is. So
+ * any leader instance can resume it, and the two clusters never both accept writes.
  */
 final class ClusterSwitchoverRun {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
@@ -54,16 +54,12 @@ final class ClusterSwitchoverRun {
   /** A receiver that lost its sender tries again after 5 s, by default. */
   private static final Duration AIMING = Duration.ofSeconds(30);
 
-  /**
- * Writes are down meanwhile. The former primary must restart and replay from its checkpoint.
- */
+  /** Writes are down meanwhile. The former primary must restart and replay from its checkpoint. */
   private static final Duration CATCHING_UP = Duration.ofMinutes(2);
 
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
-  /**
- * After this time an operator must intervene.
- */
+  /** After this time an operator must intervene. */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   private final Means means;
@@ -78,9 +74,7 @@ final class ClusterSwitchoverRun {
     this.orders = orders;
   }
 
-  /**
- * Starts the switchover, or resumes it at the recorded step.
- */
+  /** Starts the switchover, or resumes it at the recorded step. */
   void carryOut(PlacedOrder ordered, ClusterSwitchover across, ClusterObserved seen)
       throws InterruptedException {
     ClusterObserved standby = means.watches().cluster(across.to()).orElse(null);
@@ -95,7 +89,8 @@ final class ClusterSwitchoverRun {
       } else {
         NodeObservations led = seen.observations().node(begun.leader()).orElse(null);
         if (led == null) {
-          String why = "the former leader is no longer in the inventory; check which node is the primary";
+          String why =
+              "the former leader is no longer in the inventory; check which node is the primary";
           means
               .records()
               .answer(ordered, ClusterSwitchoverRules.ended(Outcome.NOTHING, why), token);
@@ -147,9 +142,7 @@ final class ClusterSwitchoverRun {
     boolean now() throws InterruptedException;
   }
 
-  /**
- * Executes the steps from the recorded one to the end.
- */
+  /** Executes the steps from the recorded one to the end. */
   private final class Course {
     private final ClusterId main;
     private final ClusterId standby;
@@ -211,9 +204,7 @@ final class ClusterSwitchoverRun {
       return means.watches().cluster(cluster).orElseThrow().observations();
     }
 
-    /**
- * A node that was promoted meanwhile may have acknowledged more commits.
- */
+    /** A node that was promoted meanwhile may have acknowledged more commits. */
     private boolean stillLeads() throws InterruptedException {
       Cluster cluster = seen(main).cluster();
       return means
@@ -246,8 +237,8 @@ final class ClusterSwitchoverRun {
     }
 
     /**
- * Returns only the node that Patroni would promote; none if Patroni is paused or unavailable.
- */
+     * Returns only the node that Patroni would promote; none if Patroni is paused or unavailable.
+     */
     private ClusterObservations heir() throws InterruptedException {
       ClusterObservations seen = seen(standby);
       PatroniCluster says = means.patroni().look(seen.cluster());
@@ -334,9 +325,7 @@ final class ClusterSwitchoverRun {
       }
     }
 
-    /**
- * Returns whether the other cluster was made writable during an interruption.
- */
+    /** Returns whether the other cluster was made writable during an interruption. */
     private boolean isOverruled() {
       return writer(at.step() == Step.PROMOTED ? main : standby) != null;
     }
@@ -346,9 +335,10 @@ final class ClusterSwitchoverRun {
     }
 
     /**
- * Makes a cluster writable, unless the other one already is.
- * @return the writable node; null after recording a failure
- */
+     * Makes a cluster writable, unless the other one already is.
+     *
+     * @return the writable node; null after recording a failure
+     */
     private @Nullable Node lead(
         ClusterId cluster, Map<String, @Nullable Object> config, ClusterId other)
         throws LedgerException, InterruptedException {
@@ -366,14 +356,17 @@ final class ClusterSwitchoverRun {
               : stray.name() + " unexpectedly accepts writes";
       state.blocked(open, ClusterSwitchoverRules.RULE, why);
       state.keep(open);
-      end(Outcome.NOTHING, why + "; check which node is the primary, and Patroni's standby_cluster setting");
+      end(
+          Outcome.NOTHING,
+          why + "; check which node is the primary, and Patroni's standby_cluster setting");
       return null;
     }
 
     /**
- * Sends the change until Patroni accepts it, then waits for the condition.
- * @param config empty to wait only
- */
+     * Sends the change until Patroni accepts it, then waits for the condition.
+     *
+     * @param config empty to wait only
+     */
     private boolean until(
         Duration limit, ClusterId cluster, Map<String, @Nullable Object> config, Reached reached)
         throws LedgerException, InterruptedException {
@@ -382,7 +375,8 @@ final class ClusterSwitchoverRun {
       boolean told = config.isEmpty();
       for (long now = begun; now - begun < limit.toNanos(); now = means.time().nanoTime()) {
         if (!means.leadership().leading() || means.leadership().token() != token) {
-          throw new LedgerException(LedgerException.Kind.NOT_LEADING, "this instance is no longer the leader");
+          throw new LedgerException(
+              LedgerException.Kind.NOT_LEADING, "this instance is no longer the leader");
         }
         if (!told && isOverruled()) {
           return false;
@@ -399,9 +393,7 @@ final class ClusterSwitchoverRun {
       return false;
     }
 
-    /**
- * Records the intent and sends the change, unless the intent has become stale.
- */
+    /** Records the intent and sends the change, unless the intent has become stale. */
     private boolean tell(ClusterId cluster, Map<String, @Nullable Object> config)
         throws LedgerException, InterruptedException {
       Cluster of = seen(cluster).cluster();

@@ -20,9 +20,7 @@ import org.failoverdashboard.core.supervise.fleet.Situation;
 import org.failoverdashboard.monitoring.api.observations.ClusterObserved;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds one cluster's pending operation, executes switchovers and records refusals.
- */
+/** Holds one cluster's pending operation, executes switchovers and records refusals. */
 public final class Orders {
   private final Means means;
   private final Situation situation;
@@ -37,30 +35,22 @@ public final class Orders {
     this.preflight = preflight;
   }
 
-  /**
- * Queues an operation. Any thread may call this, also repeatedly.
- */
+  /** Queues an operation. Any thread may call this, also repeatedly. */
   public void offer(PlacedOrder ordered) {
     waiting.set(ordered);
   }
 
-  /**
- * Removes and returns the queued operation. It is queued again while it is stored as pending.
- */
+  /** Removes and returns the queued operation. It is queued again while it is stored as pending. */
   public Optional<PlacedOrder> take() {
     return Optional.ofNullable(waiting.getAndSet(null));
   }
 
-  /**
- * Returns the queued operation if it is an adoption.
- */
+  /** Returns the queued operation if it is an adoption. */
   public Optional<PlacedOrder> naming() {
     return Optional.ofNullable(waiting.get()).filter(it -> it.kind() == PlacedOrder.Kind.ADOPT);
   }
 
-  /**
- * Records that the operation is refused.
- */
+  /** Records that the operation is refused. */
   public void refuse(PlacedOrder ordered, Decision decision, long token) {
     try {
       means.records().answer(ordered, decision, token);
@@ -77,9 +67,7 @@ public final class Orders {
         : SwitchoverRules.decide(snapshot, ordered.target(), readiness);
   }
 
-  /**
- * Checks readiness before writes are stopped, then executes the switchover.
- */
+  /** Checks readiness before writes are stopped, then executes the switchover. */
   public void switchOver(PlacedOrder ordered, ClusterObserved seen) throws InterruptedException {
     Readiness readiness = preflight.now(seen);
     long token = means.leadership().token();

@@ -35,7 +35,8 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delegates a switchover or failover to Patroni and records its progress from the probes. It changes no server, and publishes the node that accepts writes at the end.
+ * Delegates a switchover or failover to Patroni and records its progress from the probes. It
+ * changes no server, and publishes the node that accepts writes at the end.
  */
 public final class PatroniRun {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(20);
@@ -43,9 +44,7 @@ public final class PatroniRun {
   /** Patroni starts the old primary as a standby afterwards, and may have to rewind it first. */
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
-  /**
- * After this time the stored operation counts as abandoned.
- */
+  /** After this time the stored operation counts as abandoned. */
   private static final Duration LONGEST = Duration.ofMinutes(3);
 
   private final Means means;
@@ -69,9 +68,7 @@ public final class PatroniRun {
     this.clusters = new ClusterSwitchoverRun(means, situation, state, orders);
   }
 
-  /**
- * Returns whether Patroni executes this operation.
- */
+  /** Returns whether Patroni executes this operation. */
   public boolean takes(PlacedOrder ordered) {
     return switch (ordered.kind()) {
       case SWITCHOVER, DRILL, FAILOVER ->
@@ -81,8 +78,9 @@ public final class PatroniRun {
   }
 
   /**
- * Clears the published primary if it streams from another cluster's primary, as after a manual promotion of the standby cluster.
- */
+   * Clears the published primary if it streams from another cluster's primary, as after a manual
+   * promotion of the standby cluster.
+   */
   public void withdraw(ClusterObservations seen, long token) {
     HostPort from =
         seen.primary()
@@ -165,14 +163,13 @@ public final class PatroniRun {
   }
 
   /**
- * An operation that is recorded as handed over.
- * @param nanos the time just before it was recorded
- */
+   * An operation that is recorded as handed over.
+   *
+   * @param nanos the time just before it was recorded
+   */
   private record Begun(OpenIncident open, long nanos) {}
 
-  /**
- * Records the handover first, because a duplicate request would switch the primary back.
- */
+  /** Records the handover first, because a duplicate request would switch the primary back. */
   private Begun begin(PlacedOrder ordered, Decision decision, Snapshot snapshot, long token)
       throws LedgerException {
     if (decision.outcome() == Outcome.FAIL_OVER) {
@@ -189,13 +186,16 @@ public final class PatroniRun {
   }
 
   /**
- * Sends the request unless its intent is stale: the operation may have expired, or the cluster may be paused. Always returns a result.
- */
+   * Sends the request unless its intent is stale: the operation may have expired, or the cluster
+   * may be paused. Always returns a result.
+   */
   private Answer ask(Cluster cluster, Decision decision, PatroniCluster patroni, Begun begun)
       throws InterruptedException {
     if (means.time().nanoTime() - begun.nanos() >= means.patience().intent().toNanos()) {
       return new Answer(
-          false, false, "the request was not sent, because recording it took too long; submit it again");
+          false,
+          false,
+          "the request was not sent, because recording it took too long; submit it again");
     }
     Node target = Optional.ofNullable(decision.subject()).flatMap(cluster::node).orElse(null);
     try {
@@ -206,8 +206,9 @@ public final class PatroniRun {
   }
 
   /**
- * Records the result. The servers' state overrides a late or missing response, but a refusal stands even if Patroni promoted a node on its own.
- */
+   * Records the result. The servers' state overrides a late or missing response, but a refusal
+   * stands even if Patroni promoted a node on its own.
+   */
   private void end(
       PlacedOrder ordered, Decision decision, Course course, Answer answer, long token) {
     String words = "Patroni: " + answer.words();
@@ -224,15 +225,11 @@ public final class PatroniRun {
     }
   }
 
-  /**
- * Tracks the change of primary and records its phases.
- */
+  /** Tracks the change of primary and records its phases. */
   private final class Course {
     private final @Nullable NodeId old;
 
-    /**
- * Nodes that already accepted writes before the request.
- */
+    /** Nodes that already accepted writes before the request. */
     private final Set<NodeId> writers;
 
     private final boolean planned;
@@ -243,9 +240,7 @@ public final class PatroniRun {
     private @Nullable Node heir;
     private boolean settled;
 
-    /**
- * The standbys last seen streaming from the new primary.
- */
+    /** The standbys last seen streaming from the new primary. */
     private List<Node> following = List.of();
 
     Course(ClusterObservations before, boolean planned, OpenIncident open, long token) {
@@ -263,9 +258,10 @@ public final class PatroniRun {
     }
 
     /**
- * Returns whether the requested node became the primary.
- * @param to null for any node
- */
+     * Returns whether the requested node became the primary.
+     *
+     * @param to null for any node
+     */
     boolean led(@Nullable NodeId to) {
       Node next = heir;
       return next != null && (to == null || to.equals(next.id()));
@@ -331,9 +327,7 @@ public final class PatroniRun {
       }
     }
 
-    /**
- * Returns the nodes that are not streaming yet, except a failed former primary.
- */
+    /** Returns the nodes that are not streaming yet, except a failed former primary. */
     private List<Node> follow(ClusterObservations seen, Node primary, int timeline) {
       Map<Boolean, List<Node>> streaming =
           seen.nodes().stream()

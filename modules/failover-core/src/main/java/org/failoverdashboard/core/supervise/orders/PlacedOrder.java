@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An operation that a user has requested and that is waiting to be executed.
+ *
  * @param id also the id of the resulting failover or switchover, so that it runs only once
  * @param target the node to promote or adopt; null for the best candidate
  * @param lifts the ids of the overridden guards
@@ -31,23 +32,15 @@ public record PlacedOrder(
   public enum Kind {
     SWITCHOVER,
     FAILOVER,
-    /**
- * A test switchover, followed by a switchover back.
- */
+    /** A test switchover, followed by a switchover back. */
     DRILL,
-    /**
- * Publishes the named node as the primary.
- */
+    /** Publishes the named node as the primary. */
     ADOPT,
-    /**
- * Lets the primary acknowledge commits without a synchronous standby.
- */
+    /** Lets the primary acknowledge commits without a synchronous standby. */
     COMMIT_ALONE
   }
 
-  /**
- * Creates an operation without an approval.
- */
+  /** Creates an operation without an approval. */
   public PlacedOrder(
       UUID id,
       ClusterId cluster,
@@ -63,9 +56,7 @@ public record PlacedOrder(
     lifts = Set.copyOf(lifts);
   }
 
-  /**
- * Returns a copy at the given step.
- */
+  /** Returns a copy at the given step. */
   PlacedOrder at(ClusterSwitchover.Begun begun) {
     return new PlacedOrder(
         id,
@@ -79,9 +70,7 @@ public record PlacedOrder(
         new ClusterSwitchover(Objects.requireNonNull(across).to(), begun));
   }
 
-  /**
- * Returns the request in the form that the rules use.
- */
+  /** Returns the request in the form that the rules use. */
   public Order order() {
     return new Order(by, reason, target, lifts);
   }

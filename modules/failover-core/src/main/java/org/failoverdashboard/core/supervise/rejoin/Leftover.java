@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A former primary that has not yet rejoined as a standby.
+ *
  * @param failover the failover that replaced it; null if it was fenced without one
  * @param incident that failover's incident, or null
  * @param term the cluster's current term, in which no failover is running

@@ -36,24 +36,29 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the configured rejoin command for former primaries and diverged standbys, and records when they have rejoined. A node that may hold the only copy of acknowledged rows is left to an operator, because the command may rewind it.
- * <p>Invariants: a writable node is never touched; it is fenced first. A standby that a failover detached is never touched either, because it would acknowledge the former primary's commits again. Observations are therefore read before the failover state, and discarded if the term has changed. A failover skips a node until its running command has started it as a standby.
+ * Runs the configured rejoin command for former primaries and diverged standbys, and records when
+ * they have rejoined. A node that may hold the only copy of acknowledged rows is left to an
+ * operator, because the command may rewind it.
+ *
+ * <p>Invariants: a writable node is never touched; it is fenced first. A standby that a failover
+ * detached is never touched either, because it would acknowledge the former primary's commits
+ * again. Observations are therefore read before the failover state, and discarded if the term has
+ * changed. A failover skips a node until its running command has started it as a standby.
  */
 public final class Rejoiner {
-  /**
- * Lets the first writes on the new primary finish before a base backup competes with them.
- */
+  /** Lets the first writes on the new primary finish before a base backup competes with them. */
   private static final Duration CALM = Duration.ofSeconds(1);
 
   private static final Backoff RETRY = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
   /**
- * A node that must be rebuilt as a standby.
- * @param applicationName the name that it must stream with
- * @param incident the incident for its events, or null
- * @param why an additional reason; may be empty
- * @param onlyCopy whether it may hold rows that no other node has
- */
+   * A node that must be rebuilt as a standby.
+   *
+   * @param applicationName the name that it must stream with
+   * @param incident the incident for its events, or null
+   * @param why an additional reason; may be empty
+   * @param onlyCopy whether it may hold rows that no other node has
+   */
   private record Stranded(
       Cluster cluster,
       Node node,
@@ -102,14 +107,12 @@ public final class Rejoiner {
   private final Time time;
   private final Map<NodeId, Attempts> attempts = new ConcurrentHashMap<>();
 
-  /**
- * The start time of each running command, until its node streams.
- */
+  /** The start time of each running command, until its node streams. */
   private final Map<NodeId, Long> running = new ConcurrentHashMap<>();
 
   /**
- * @param rejoinAction empty if no command is configured; an event then gives the manual steps
- */
+   * @param rejoinAction empty if no command is configured; an event then gives the manual steps
+   */
   public Rejoiner(
       Records records,
       ClusterWatches watches,
@@ -130,8 +133,9 @@ public final class Rejoiner {
   }
 
   /**
- * Checks all nodes that have not rejoined. Every instance updates its display; only the leader instance acts.
- */
+   * Checks all nodes that have not rejoined. Every instance updates its display; only the leader
+   * instance acts.
+   */
   public void tend() throws LedgerException {
     List<ClusterObservations> seen =
         watches.all().stream().map(ClusterObserved::observations).toList();
@@ -163,8 +167,8 @@ public final class Rejoiner {
   }
 
   /**
- * Ends the work on nodes that stream or are the primary, even if their command is still running.
- */
+   * Ends the work on nodes that stream or are the primary, even if their command is still running.
+   */
   private void settle(ClusterObservations cluster) {
     NodeObservations primary = cluster.primary().orElse(null);
     for (NodeObservations node : cluster.nodes()) {
@@ -217,9 +221,7 @@ public final class Rejoiner {
     }
   }
 
-  /**
- * Reports only once, because an operator may keep the node as it is.
- */
+  /** Reports only once, because an operator may keep the node as it is. */
   private boolean isTold(NodeObservations node, NodeObservations primary) {
     return lastTowards(primary, attempts.get(node.node().id())).isPresent();
   }
@@ -231,8 +233,10 @@ public final class Rejoiner {
   }
 
   /**
- * Returns whether the last attempt started the node as a standby that is still recovering (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout does not change this result; a refused connection or a new primary does.
- */
+   * Returns whether the last attempt started the node as a standby that is still recovering
+   * (PostgreSQL manual, 26.4.3). A retry would restart the copy indefinitely. A timeout does not
+   * change this result; a refused connection or a new primary does.
+   */
   private boolean isComingBack(NodeObservations node, NodeObservations primary) {
     Attempts made = attempts.get(node.node().id());
     Attempt last = lastTowards(primary, made).orElse(null);
@@ -248,7 +252,10 @@ public final class Rejoiner {
       attempts.computeIfPresent(node.node().id(), (_, it) -> it.comingBack(time.nanoTime()));
       return true;
     }
-    boolean unheard = failure != null && failure.meaning() != FailureKind.Meaning.DEAD_AT_ONCE;
+    boolean unheard =
+        failure != null
+            && failure != FailureKind.BLOCKED
+            && failure.meaning() != FailureKind.Meaning.DEAD_AT_ONCE;
     return made.comesBack() && unheard;
   }
 
@@ -265,8 +272,9 @@ public final class Rejoiner {
   }
 
   /**
- * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it since.
- */
+   * Rebuilds a diverged standby. Recording the intent verifies that no failover has detached it
+   * since.
+   */
   private void tend(LostStandby lost) throws LedgerException {
     Cluster cluster = lost.cluster().cluster();
     Node node = lost.node();
@@ -279,7 +287,7 @@ public final class Rejoiner {
     }
     if (!lost.isSpare(records.timelinesLeftWhole(cluster.id()))) {
       // The standby repointer reports this case. Start the initial delay now: a returning
-// former primary provides evidence only briefly before it is rebuilt too.
+      // former primary provides evidence only briefly before it is rebuilt too.
       attempts.putIfAbsent(node.id(), calm());
       return;
     }
@@ -361,7 +369,7 @@ public final class Rejoiner {
               + (stranded.why().isEmpty() ? ": " : stranded.why() + "; ")
               + (stranded.onlyCopy()
                   ? "it accepted writes as a second primary, so save any rows that exist"
-+ " only there first"
+                      + " only there first"
                   : "no rejoin command is configured"));
       return;
     }
@@ -386,9 +394,7 @@ public final class Rejoiner {
             result -> ended(stranded, begun, result));
   }
 
-  /**
- * Records the result. A failure is ignored if the node has already streamed.
- */
+  /** Records the result. A failure is ignored if the node has already streamed. */
   private void ended(Stranded stranded, long begun, RejoinAction.Result result) {
     Node node = stranded.node();
     if (Long.valueOf(begun).equals(running.get(node.id()))) {

@@ -28,8 +28,9 @@ class FleetBrakeTest {
     assertThat(told.stream()).isEqualTo("system");
     assertThat(told.reason())
         .isEqualTo(
-            "3 of 6 clusters fail together, all over the world (region-0, region-1, region-2):"
-                + " no failover until the storm brake is released");
+            "3 of 6 clusters are failing at once, across several regions (region-0,"
+                + " region-1, region-2): automatic failover is blocked until the circuit"
+                + " breaker is released");
     assertThat(told.payload()).containsEntry("failing", 3).containsEntry("watched", 6);
   }
 

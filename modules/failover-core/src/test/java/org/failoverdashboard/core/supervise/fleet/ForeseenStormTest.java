@@ -14,9 +14,7 @@ import org.failoverdashboard.core.supervise.incidents.EventEmitter;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that hypothetical failures affect only the circuit breaker's prediction.
- */
+/** Tests that hypothetical failures affect only the circuit breaker's prediction. */
 class ForeseenStormTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final StormBrake brake = new StormBrake(StormBrake.Limits.DEFAULT);
@@ -52,7 +50,8 @@ class ForeseenStormTest {
 
     assertThat(situation.ifPrimaryLost(room.fleet.getLast()).circumstances().storm())
         .isEqualTo(
-            new Storm(3, 6, Duration.ZERO, "all over the world (region-0, region-1, region-5)"));
+            new Storm(
+                3, 6, Duration.ZERO, "across several regions (region-0, region-1, region-5)"));
   }
 
   private Situation situation() {

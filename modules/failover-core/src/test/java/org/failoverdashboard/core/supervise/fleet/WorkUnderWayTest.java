@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests how an instance tracks running failovers, fencing and rejoins.
- */
+/** Tests how an instance tracks running failovers, fencing and rejoins. */
 class WorkUnderWayTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final Situation situation = room.situation();

@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests the events of an incident whose primary failed 60,010 ms ago.
- */
+/** Tests the events of an incident whose primary failed 60,010 ms ago. */
 class IncidentsToldTest {
   private static final double AGE = 60_010;
 
@@ -68,7 +66,7 @@ class IncidentsToldTest {
 
     unwaited.supervisor().consider();
 
-    String loss = "except to those who do not wait for a standby: ROLE app";
+    String loss = "except where synchronous commit is reduced or disabled: ROLE app";
     assertThat(unwaited.told)
         .filteredOn(event -> event.type().equals("incident.confirmed"))
         .singleElement()
@@ -92,7 +90,8 @@ class IncidentsToldTest {
     assertThat(only("incident.promoted").payload())
         .doesNotContainKey("loss_bytes")
         .hasEntrySatisfying(
-            "loss", it -> assertThat(it).asString().startsWith("an unknown amount is at risk"));
+            "loss",
+            it -> assertThat(it).asString().startsWith("an unknown amount of data is at risk"));
   }
 
   @Test
@@ -131,7 +130,7 @@ class IncidentsToldTest {
         .contains("CUT [beta, gamma]", "PROMOTE [beta]", "REPOINT [gamma]", "PUBLISH [beta]");
     assertThat(steps("failover.step_failed")).containsExactly("REPOINT [gamma]");
     DomainEvent again = only("incident.streaming_again");
-    assertThat(again.reason()).isEqualTo("stream: []; do not stream yet: [gamma]");
+    assertThat(again.reason()).isEqualTo("streaming: []; not streaming yet: [gamma]");
     assertThat(again.payload()).containsEntry("missing", List.of("gamma"));
   }
 
@@ -150,7 +149,7 @@ class IncidentsToldTest {
     room.supervisor().consider();
 
     assertThat(only("incident.not_fenced").reason())
-        .startsWith("the old primary may still acknowledge writes: ");
+        .startsWith("the former primary may still acknowledge writes: ");
     assertThat(room.toldTypes()).doesNotContain("incident.fenced");
   }
 
@@ -161,7 +160,7 @@ class IncidentsToldTest {
     room.supervisor().consider();
 
     assertThat(only("incident.streaming_again").reason())
-        .isEqualTo("there is no other standby to follow");
+        .isEqualTo("there is no other standby to repoint");
   }
 
   @Test
@@ -176,8 +175,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void stallOpensABlockedIncidentThatRecovers()
-      throws InterruptedException {
+  void stallOpensABlockedIncidentThatRecovers() throws InterruptedException {
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
     ClusterSupervisor supervisor = room.supervisor();
@@ -394,8 +392,7 @@ class IncidentsToldTest {
   }
 
   @Test
-  void staleReadDoesNotRecoverACompletedIncident()
-      throws InterruptedException {
+  void staleReadDoesNotRecoverACompletedIncident() throws InterruptedException {
     room.seen.paused();
     ClusterSupervisor supervisor = room.supervisor();
     supervisor.consider();

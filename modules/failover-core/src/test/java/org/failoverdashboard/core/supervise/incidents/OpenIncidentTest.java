@@ -17,9 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Tests a new incident that has emitted no event yet.
- */
+/** Tests a new incident that has emitted no event yet. */
 class OpenIncidentTest {
   private static final UUID ID = new UUID(0, 8);
   private static final Actor HERE = Actor.observer("here");

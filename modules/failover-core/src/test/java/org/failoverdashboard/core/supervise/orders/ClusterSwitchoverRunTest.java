@@ -42,7 +42,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
     assertThat(told).containsExactly(AIM, DEMOTE, BACK, AS_BEFORE);
     assertThat(room.records.log).contains("intend BACK", "refuse cluster-switchover");
     assertThat(room.told.getLast().type()).isEqualTo("incident.restored");
-    assertThat(room.told.getLast().reason()).contains("did not have all that was acknowledged");
+    assertThat(room.told.getLast().reason()).contains("did not receive all acknowledged commits");
     assertThat(room.records.open).isEmpty();
   }
 
@@ -91,7 +91,7 @@ class ClusterSwitchoverRunTest extends TwoClusters {
     assertThat(told).isEmpty();
     assertThat(room.records.log).contains("refuse cluster-switchover");
     assertThat(room.toldTypes()).contains("incident.blocked");
-    assertThat(room.told.getLast().reason()).isEqualTo("alpha takes writes, and was not told to");
+    assertThat(room.told.getLast().reason()).isEqualTo("alpha unexpectedly accepts writes");
     assertThat(room.records.open).as("somebody has to see to it").hasSize(1);
   }
 

@@ -14,9 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Tests the waits and timeouts of a switchover to a standby cluster.
- */
+/** Tests the waits and timeouts of a switchover to a standby cluster. */
 class ClusterSwitchoverWaitsTest extends TwoClusters {
   @Test
   void resendsEveryFiveSecondsUntilTheTimeout() throws InterruptedException {
@@ -61,15 +59,15 @@ class ClusterSwitchoverWaitsTest extends TwoClusters {
   }
 
   @Test
-  void needsAnOperatorIfNotWritableAfterAnHour()
-      throws InterruptedException {
+  void needsAnOperatorIfNotWritableAfterAnHour() throws InterruptedException {
     upon.put(PROMOTE, () -> west.receivesNothing("delta", 1100));
     time.after(1, () -> room.passes(Duration.ofHours(1)));
 
     carryOut(null);
 
     assertThat(told).as("there is no way back").endsWith(PROMOTE);
-    assertThat(payloadOf("incident.blocked")).containsEntry("reason", "orders takes no writes");
+    assertThat(payloadOf("incident.blocked"))
+        .containsEntry("reason", "orders does not accept writes");
     assertThat(room.records.log).contains("refuse cluster-switchover").doesNotContain("withdraw");
   }
 

@@ -7,9 +7,7 @@ import java.util.TreeMap;
 import org.failoverdashboard.core.supervise.FakeRoom;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * A test clock that runs scripted changes while an operation waits.
- */
+/** A test clock that runs scripted changes while an operation waits. */
 final class Meanwhile implements Time {
   private final FakeRoom room;
   private final NavigableMap<Long, Runnable> due = new TreeMap<>();

@@ -28,9 +28,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that the leader instance executes or refuses requested operations.
- */
+/** Tests that the leader instance executes or refuses requested operations. */
 class OrdersTest {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
 
@@ -77,7 +75,7 @@ class OrdersTest {
     carryOut(Kind.DRILL, Set.of());
 
     assertThat(room.records.log).containsExactly("refuse switchover-vetoed");
-    assertThat(room.told.getFirst().reason()).isEqualTo("the policy allows no drills");
+    assertThat(room.told.getFirst().reason()).isEqualTo("the policy does not allow drills");
     assertThat(room.servers.log).isEmpty();
   }
 
@@ -156,8 +154,7 @@ class OrdersTest {
   }
 
   @Test
-  void refusesALossyFailoverWithoutApproval()
-      throws InterruptedException {
+  void refusesALossyFailoverWithoutApproval() throws InterruptedException {
     room.seen = deadAndCanLoseData();
 
     carryOut(Kind.FAILOVER, Set.of());
@@ -214,8 +211,7 @@ class OrdersTest {
   }
 
   @Test
-  void adoptionPublishesTheNodeAndFencesOthers()
-      throws InterruptedException {
+  void adoptionPublishesTheNodeAndFencesOthers() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy().writes("gamma", 1100, 2);
 
@@ -230,8 +226,7 @@ class OrdersTest {
 
   /** Another one was promoted by hand meanwhile, and is silent: only a person knows who counts. */
   @Test
-  void adoptionRestoresWritesOnAQuiescedNode()
-      throws InterruptedException {
+  void adoptionRestoresWritesOnAQuiescedNode() throws InterruptedException {
     room.servers.down.clear();
     room.seen =
         TestCluster.healthy()
@@ -263,8 +258,7 @@ class OrdersTest {
    * First nobody can tell any more who holds a commit, then none waits: each is seen before more.
    */
   @Test
-  void commitAloneAppliesTheWildcardSettingFirst()
-      throws InterruptedException {
+  void commitAloneAppliesTheWildcardSettingFirst() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;
@@ -298,8 +292,7 @@ class OrdersTest {
 
   /** A person has to set it again, and nobody can read it any more. */
   @Test
-  void commitAloneRecordsThePreviousSettingDespiteARetry()
-      throws InterruptedException {
+  void commitAloneRecordsThePreviousSettingDespiteARetry() throws InterruptedException {
     room.servers.down.clear();
     room.seen = TestCluster.healthy();
     room.diagnosed = Diagnosis.Kind.COMMITS_STALLED;

@@ -28,9 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests operations that are delegated to Patroni.
- */
+/** Tests operations that are delegated to Patroni. */
 class PatroniRunTest implements Patroni {
   private final FakeRoom room = new FakeRoom(TestCluster.healthy());
   private final Meanwhile time = new Meanwhile(room);
@@ -208,7 +206,8 @@ class PatroniRunTest implements Patroni {
 
     assertThat(asked).isEmpty();
     assertThat(room.records.log).contains("hand to Patroni", "refuse patroni");
-    assertThat(room.told.getLast().reason()).contains("it was not asked", "order it again");
+    assertThat(room.told.getLast().reason())
+        .contains("the request was not sent", "submit it again");
   }
 
   @Test
@@ -238,7 +237,7 @@ class PatroniRunTest implements Patroni {
     order(PlacedOrder.Kind.SWITCHOVER);
 
     assertThat(room.records.log).contains("refuse patroni");
-    assertThat(room.told.getLast().reason()).contains("nothing was heard of the request");
+    assertThat(room.told.getLast().reason()).contains("no response to the request");
     assertThat(time.waited().toSeconds()).isEqualTo(180);
   }
 

@@ -28,7 +28,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** After a failover from {@code alpha} to {@code beta}, which leads on timeline 2. */
@@ -134,7 +134,7 @@ class RejoinerTest {
 
     Decision decision = situation.snapshot(room.observed()).decide();
     assertThat(decision.rule()).isEqualTo("unfenced-primary");
-    assertThat(decision.reason()).startsWith("alpha was the primary before, is up again and ");
+    assertThat(decision.reason()).startsWith("former primary alpha is running again but ");
   }
 
   @Test
@@ -284,10 +284,8 @@ class RejoinerTest {
 
   /** It has copied for an hour, and pg_ctl waits for a minute only. */
   @ParameterizedTest
-  @EnumSource(
-      value = FailureKind.class,
-      names = {"STARTING_UP", "STARTING_OR_STOPPING"})
-  void doesNotRetryWhileTheStandbyReplays(FailureKind starts)
+  @CsvSource({"STARTING_UP, REFUSED", "STARTING_OR_STOPPING, REFUSED", "STARTING_UP, BLOCKED"})
+  void doesNotRetryWhileTheStandbyReplays(FailureKind starts, FailureKind stops)
       throws LedgerException {
     leftOver(false);
     room.passes(Duration.ofMinutes(-1)); // before alpha is restarted
@@ -309,7 +307,7 @@ class RejoinerTest {
     rejoiner.tend();
     assertThat(begun).as("while it replays").hasSize(1);
 
-    room.seen = failedOver().refuses("alpha");
+    room.seen = failedOver().fails("alpha", stops);
     room.passes(Duration.ofSeconds(5));
     rejoiner.tend();
     assertThat(begun).as("it did not come up").hasSize(2);
@@ -386,7 +384,8 @@ class RejoinerTest {
     room.passes(Duration.ofHours(1));
     rejoiner.tend();
     assertThat(begun).isEmpty();
-    assertThat(room.told.getFirst().reason()).contains("on its host alpha", "on it alone are lost");
+    assertThat(room.told.getFirst().reason())
+        .contains("on host alpha", "save any rows that exist only there");
 
     room.seen = failedOver().streams("alpha", 1100, 2, "beta");
     rejoiner.tend();
@@ -419,9 +418,9 @@ class RejoinerTest {
     assertThat(room.told.stream().map(event -> event.type() + ": " + event.reason()))
         .containsExactly(
             "node.rejoin_started: running the rejoin command",
-            "node.rejoin_failed: the rejoin command of alpha failed: no space left",
+            "node.rejoin_failed: the rejoin command for alpha failed: no space left",
             "node.rejoin_started: running the rejoin command",
-            "node.rejoin_ended: the rejoin command of alpha has ended");
+            "node.rejoin_ended: the rejoin command for alpha has finished");
     assertThat(room.told.getLast().payload()).containsEntry("output", "copied");
   }
 
@@ -434,7 +433,8 @@ class RejoinerTest {
     without.tend();
     without.tend();
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
-    assertThat(room.told.getFirst().reason()).contains("alpha must be made a standby of beta");
+    assertThat(room.told.getFirst().reason())
+        .contains("alpha must be rebuilt as a standby of beta");
     assertThat(room.told.getFirst().reason()).as("its own name").doesNotContain("application_name");
 
     room.passes(Duration.ofSeconds(5));
@@ -570,7 +570,7 @@ class RejoinerTest {
 
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
     assertThat(room.told.getFirst().reason())
-        .contains("gamma must be made a standby of beta on its host gamma", "its history parts");
+        .contains("gamma must be rebuilt as a standby of beta on host gamma", "its history parts");
   }
 
   /** Another observer's failover may have cut it; the others have their turn all the same. */

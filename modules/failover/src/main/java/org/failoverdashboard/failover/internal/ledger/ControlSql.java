@@ -11,13 +11,9 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Provides transactions, error translation and idempotency lookups for the control database.
- */
+/** Provides transactions, error translation and idempotency lookups for the control database. */
 public final class ControlSql {
-  /**
- * SQLSTATE classes that a retry cannot fix (PostgreSQL manual, appendix A).
- */
+  /** SQLSTATE classes that a retry cannot fix (PostgreSQL manual, appendix A). */
   private static final Set<String> REFUSALS = Set.of("22", "23", "42");
 
   private ControlSql() {}
@@ -32,9 +28,7 @@ public final class ControlSql {
     T ask() throws SQLException;
   }
 
-  /**
- * Runs a query, and translates an SQL error to an unchecked exception.
- */
+  /** Runs a query, and translates an SQL error to an unchecked exception. */
   public static <T extends @Nullable Object> T asking(Question<T> question) {
     try {
       return question.ask();
@@ -46,15 +40,15 @@ public final class ControlSql {
   public static ControlDatabaseException unavailable(SQLException failure) {
     String state = String.valueOf(failure.getSQLState());
     if (REFUSALS.stream().noneMatch(state::startsWith)) {
-      return new ControlDatabaseException("The control database is unavailable. Try again later.", failure);
+      return new ControlDatabaseException(
+          "The control database is unavailable. Try again later.", failure);
     }
     String refusal = Sql.why(failure);
-    return new ControlDatabaseException("The control database rejected the request: " + refusal, failure);
+    return new ControlDatabaseException(
+        "The control database rejected the request: " + refusal, failure);
   }
 
-  /**
- * Runs the work in one transaction.
- */
+  /** Runs the work in one transaction. */
   public static <T extends @Nullable Object> T transaction(DataSource database, Work<T> work)
       throws SQLException {
     try (Connection connection = database.getConnection()) {
@@ -72,9 +66,7 @@ public final class ControlSql {
     }
   }
 
-  /**
- * The sender, idempotency key and digest of a request.
- */
+  /** The sender, idempotency key and digest of a request. */
   public record Sent(Actor by, @Nullable String key, String digest) {}
 
   private record Before(UUID id, String digest) {}

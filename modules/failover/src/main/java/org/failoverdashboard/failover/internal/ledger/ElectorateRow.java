@@ -16,9 +16,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps the pre-failover topology to and from the columns of the {@code failover} table.
- */
+/** Maps the pre-failover topology to and from the columns of the {@code failover} table. */
 final class ElectorateRow {
   /** In the order of {@link #values}. */
   static final String COLUMNS =

@@ -16,18 +16,17 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps this instance's failover records in memory, and rewrites any that the control database loses. An asynchronously replicated control database can lose its last commits in its own failover (PostgreSQL manual, 26.2.8).
+ * Keeps this instance's failover records in memory, and rewrites any that the control database
+ * loses. An asynchronously replicated control database can lose its last commits in its own
+ * failover (PostgreSQL manual, 26.2.8).
+ *
  * <p>Invariant: a failover that another instance has resumed is never rewritten.
  */
 final class FailoverRedo {
-  /**
- * The maximum number of failovers kept.
- */
+  /** The maximum number of failovers kept. */
   private static final int KEPT = 100;
 
-  /**
- * Finds failovers that are missing, or are running with only this instance's steps.
- */
+  /** Finds failovers that are missing, or are running with only this instance's steps. */
   private static final String UNFINISHED =
       """
       select known, id is null, (select count(*) from failover_step where failover_id = id)
@@ -78,9 +77,7 @@ final class FailoverRedo {
 
   // ---- what was recorded
 
-  /**
- * Remembers a new failover, with the statement that recreates its row if it is missing.
- */
+  /** Remembers a new failover, with the statement that recreates its row if it is missing. */
   synchronized void began(Claim claim, String sql, @Nullable Object... values) {
     recorded.put(claim.id(), new Recorded(claim));
     went(claim, sql, values);
@@ -90,8 +87,9 @@ final class FailoverRedo {
   }
 
   /**
- * Returns whether the failover started here. If its row is lost, its operation looks pending again but must not restart.
- */
+   * Returns whether the failover started here. If its row is lost, its operation looks pending
+   * again but must not restart.
+   */
   synchronized boolean hasBegun(UUID failover) {
     return recorded.containsKey(failover);
   }
@@ -116,9 +114,7 @@ final class FailoverRedo {
     note(claim, its -> its.ended = true);
   }
 
-  /**
- * Ignores failovers that another instance started.
- */
+  /** Ignores failovers that another instance started. */
   private synchronized void note(Claim claim, Consumer<Recorded> what) {
     Recorded its = recorded.get(claim.id());
     if (its != null) {
@@ -128,16 +124,15 @@ final class FailoverRedo {
 
   // ---- recording it again
 
-  /**
- * Rewrites failovers that are missing, or that ended but are stored as running.
- */
+  /** Rewrites failovers that are missing, or that ended but are stored as running. */
   List<Redone> again(long token) throws LedgerException {
     return again(known(), token, false);
   }
 
   /**
- * Rewrites one failover, including missing steps. Step order identifies the chosen node, so only the thread that resumes it may call this.
- */
+   * Rewrites one failover, including missing steps. Step order identifies the chosen node, so only
+   * the thread that resumes it may call this.
+   */
   List<Redone> again(Claim claim) throws LedgerException {
     Known one = known().get(claim.id());
     return one == null ? List.of() : again(Map.of(claim.id(), one), claim.token(), true);

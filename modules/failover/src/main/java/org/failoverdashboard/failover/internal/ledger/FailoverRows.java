@@ -30,9 +30,7 @@ final class FailoverRows {
   private static final String FAILING_OVER =
       "select cluster_id from failover where state = 'RUNNING'";
 
-  /**
- * Ignores end times in the future, which predate a clock correction.
- */
+  /** Ignores end times in the future, which predate a clock correction. */
   private static final String SINCE_LAST =
       """
       select cluster_id, (extract(epoch from clock_timestamp() - max(ended_at)) * 1000)::bigint
@@ -41,8 +39,9 @@ final class FailoverRows {
       """;
 
   /**
- * Lists each node once: for its latest failover, or else for its fencing. Skips clusters with a running failover, whose standbys are detached on purpose.
- */
+   * Lists each node once: for its latest failover, or else for its fencing. Skips clusters with a
+   * running failover, whose standbys are detached on purpose.
+   */
   private static final String LEFTOVERS =
       """
       with replaced as (
@@ -107,9 +106,7 @@ final class FailoverRows {
       where cluster_id = ? and node_id = ? and rejoined_at is null
       """;
 
-  /**
- * Also closes the fencing rows, which would otherwise list the node again.
- */
+  /** Also closes the fencing rows, which would otherwise list the node again. */
   private static final String WITH_FENCES = "with fenced as (" + FENCED_REJOINED + ")";
 
   private static final String REJOINED =

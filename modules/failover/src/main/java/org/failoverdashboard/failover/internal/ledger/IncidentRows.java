@@ -10,9 +10,7 @@ import org.failoverdashboard.core.plan.LedgerException.Kind;
 import org.failoverdashboard.core.supervise.incidents.ToldIncident;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 
-/**
- * Stores the open incidents in the control database.
- */
+/** Stores the open incidents in the control database. */
 final class IncidentRows {
   private static final String OPENED =
       """
@@ -20,9 +18,7 @@ final class IncidentRows {
       on conflict (cluster_id) do nothing
       """;
 
-  /**
- * Leaves most connections to the lease, failovers and alerts when many clusters fail at once.
- */
+  /** Leaves most connections to the lease, failovers and alerts when many clusters fail at once. */
   private static final int AT_ONCE = 4;
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);

@@ -35,9 +35,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores terms and failovers in the control database through JDBC.
- */
+/** Stores terms and failovers in the control database through JDBC. */
 public final class JdbcLedger implements Records {
   private static final String CLAIM =
       LeasedStatements.HELD
@@ -155,9 +153,7 @@ public final class JdbcLedger implements Records {
           where id = ? and state = 'RUNNING' and exists (select from held)
           """;
 
-  /**
- * A failover whose publication was lost is resumed instead of completed.
- */
+  /** A failover whose publication was lost is resumed instead of completed. */
   private static final String COMPLETE = END + "and new_primary is not null";
 
   private static final String ENDED = "another instance has ended or taken over the failover";
@@ -174,10 +170,10 @@ public final class JdbcLedger implements Records {
   private final Consumer<Cluster> recovered;
 
   /**
- * @param holder this instance's lease holder name
- * @param recovered receives each lost term that was restored
- * @param threads runs statements that have a short timeout
- */
+   * @param holder this instance's lease holder name
+   * @param recovered receives each lost term that was restored
+   * @param threads runs statements that have a short timeout
+   */
   public JdbcLedger(
       DataSource database,
       String holder,
@@ -202,7 +198,8 @@ public final class JdbcLedger implements Records {
   public Claim claim(UUID id, UUID incident, Electorate electorate, Decision decision, long token)
       throws LedgerException {
     if (redo.hasBegun(id)) {
-      throw new LedgerException(UNAVAILABLE, "the failover's record was lost and must be restored first");
+      throw new LedgerException(
+          UNAVAILABLE, "the failover's record was lost and must be restored first");
     }
     Cluster cluster = electorate.cluster();
     NodeId target = decision.outcome() == Outcome.SWITCH_OVER ? decision.subject() : null;
@@ -272,8 +269,9 @@ public final class JdbcLedger implements Records {
   }
 
   /**
- * Runs an update for a term. If no row matches, the control database may have lost that term, so this restores it and retries.
- */
+   * Runs an update for a term. If no row matches, the control database may have lost that term, so
+   * this restores it and retries.
+   */
   private int change(Cluster known, String sql, long token, @Nullable Object... parameters)
       throws LedgerException {
     int changed = statements.update(sql, token, parameters);
@@ -320,9 +318,7 @@ public final class JdbcLedger implements Records {
     }
   }
 
-  /**
- * Returns whether this instance has started a failover for the operation.
- */
+  /** Returns whether this instance has started a failover for the operation. */
   public boolean hasBegun(UUID order) {
     return redo.hasBegun(order);
   }
@@ -361,7 +357,11 @@ public final class JdbcLedger implements Records {
   }
 
   private static String notOurs(Cluster cluster) {
-    return "term " + cluster.term() + " of " + cluster.name() + " cannot be changed: the cluster, the request or the leader instance has changed";
+    return "term "
+        + cluster.term()
+        + " of "
+        + cluster.name()
+        + " cannot be changed: the cluster, the request or the leader instance has changed";
   }
 
   @Override
@@ -383,7 +383,14 @@ public final class JdbcLedger implements Records {
   @Override
   public void publish(Claim claim, Node primary, boolean nothingLost) throws LedgerException {
     UUID node = primary.id().value();
-    record(claim, "a later term has started, or this instance is no longer the leader", PUBLISH, node, nothingLost, claim.id(), node);
+    record(
+        claim,
+        "a later term has started, or this instance is no longer the leader",
+        PUBLISH,
+        node,
+        nothingLost,
+        claim.id(),
+        node);
     redo.published(claim, primary.id());
     inventory.published(claim.electorate().cluster().id(), claim.term(), primary.id());
   }
@@ -468,22 +475,21 @@ public final class JdbcLedger implements Records {
     return rows.rejoined(leftover);
   }
 
-  /**
- * Checks that a secret key is available to encrypt upstreams. Needs no lease.
- */
+  /** Checks that a secret key is available to encrypt upstreams. Needs no lease. */
   public void rehearseSealing() throws LedgerException {
     steps.rehearseSealing();
   }
 
   /**
- * Runs a failover's statements without matching any row, to find errors early and warm up the code.
- */
+   * Runs a failover's statements without matching any row, to find errors early and warm up the
+   * code.
+   */
   public void rehearse(long token) throws LedgerException {
     UUID noId = new UUID(0, 0);
     String[] none = {};
     statements.update(
-        CLAIM, token, noId, -1L, noId, noId, noId, noId, "", "", null, noId, "", 0, "",
-        "", none, none, none, false, null, null, null, null, none, "");
+        CLAIM, token, noId, -1L, noId, noId, noId, noId, "", "", null, noId, "", 0, "", "", none,
+        none, none, false, null, null, null, null, none, "");
     steps.rehearse(token, noId);
     statements.update(PUBLISH, token, noId, false, noId, noId);
     statements.update(COMPLETE, token, "COMPLETED", null, noId);

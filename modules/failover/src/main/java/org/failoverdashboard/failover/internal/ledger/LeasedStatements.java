@@ -16,7 +16,8 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs statements that change the control database only while this instance holds the lease. The check is part of each statement, so it is atomic with the change.
+ * Runs statements that change the control database only while this instance holds the lease. The
+ * check is part of each statement, so it is atomic with the change.
  */
 public final class LeasedStatements {
   /** Begins such a statement; takes the lease's name, holder and token as its parameters. */
@@ -38,8 +39,8 @@ public final class LeasedStatements {
   private final String holder;
 
   /**
- * @param holder this instance's lease holder name
- */
+   * @param holder this instance's lease holder name
+   */
   public LeasedStatements(DataSource database, String holder) {
     this.database = database;
     this.holder = holder;
@@ -153,7 +154,8 @@ public final class LeasedStatements {
 
   private static LedgerException explained(SQLException failure) {
     if (UNIQUE_VIOLATION.equals(failure.getSQLState())) {
-      return new LedgerException(NOT_LEADING, "another instance has already recorded this change", failure);
+      return new LedgerException(
+          NOT_LEADING, "another instance has already recorded this change", failure);
     }
     return new LedgerException(UNAVAILABLE, "control database error: " + Sql.why(failure), failure);
   }

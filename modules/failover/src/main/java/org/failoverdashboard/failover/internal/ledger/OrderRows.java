@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads and updates pending operations for the leader instance.
- */
+/** Reads and updates pending operations for the leader instance. */
 public final class OrderRows {
   private static final String NOT_BEGUN =
       """
@@ -32,8 +30,10 @@ public final class OrderRows {
       """;
 
   /**
- * Refuses a switchover without a target if a failover has moved the primary since, and defers it while one is running. End times in the future predate a clock correction. The select does not see the update's changes (PostgreSQL manual, 7.8.4).
- */
+   * Refuses a switchover without a target if a failover has moved the primary since, and defers it
+   * while one is running. End times in the future predate a clock correction. The select does not
+   * see the update's changes (PostgreSQL manual, 7.8.4).
+   */
   private static final String WAITING =
       """
       with overtaken as (
@@ -71,8 +71,9 @@ public final class OrderRows {
           """;
 
   /**
- * An operation's deadline. It is extended while Patroni's response is awaited, and unlimited once a switchover to another cluster has started. Older releases use the plain expiry.
- */
+   * An operation's deadline. It is extended while Patroni's response is awaited, and unlimited once
+   * a switchover to another cluster has started. Older releases use the plain expiry.
+   */
   public static final String UNTIL =
       """
       case when operation.successor is not null and operation.step is not null
@@ -109,9 +110,7 @@ public final class OrderRows {
           """
               .formatted(UNTIL);
 
-  /**
- * Clears the published primary, so that no clients are routed to the cluster.
- */
+  /** Clears the published primary, so that no clients are routed to the cluster. */
   private static final String WITHDRAW =
       LeasedStatements.HELD
           + """
@@ -133,7 +132,7 @@ public final class OrderRows {
     requireOne(
         statements.update(TO_PATRONI, token, incident, ordered.id()),
         "the operation is no longer pending, the cluster is paused, or the leader"
-+ " instance has changed");
+            + " instance has changed");
   }
 
   void intend(PlacedOrder ordered, Begun next, long token) throws LedgerException {

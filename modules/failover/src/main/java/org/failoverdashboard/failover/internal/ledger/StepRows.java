@@ -23,9 +23,7 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores the intent of each failover step before the step is executed.
- */
+/** Stores the intent of each failover step before the step is executed. */
 final class StepRows {
   static final String INTEND =
       LeasedStatements.HELD
@@ -134,20 +132,19 @@ final class StepRows {
     } catch (InterruptedException stopped) {
       recording.cancel(true);
       Thread.currentThread().interrupt();
-      throw new LedgerException(LedgerException.Kind.UNAVAILABLE, "interrupted while waiting for the control database", stopped);
+      throw new LedgerException(
+          LedgerException.Kind.UNAVAILABLE,
+          "interrupted while waiting for the control database",
+          stopped);
     }
   }
 
-  /**
- * Checks that upstreams can be encrypted.
- */
+  /** Checks that upstreams can be encrypted. */
   void rehearseSealing() throws LedgerException {
     var _ = seal(NO_ID, "");
   }
 
-  /**
- * Runs the intent statement without matching any row.
- */
+  /** Runs the intent statement without matching any row. */
   void rehearse(long token, UUID noId) throws LedgerException {
     byte[] sealed = seal(noId, "");
     statements.update(INTEND, token, Step.CUT.name(), noId, observer, sealed, noId);

@@ -15,9 +15,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.failoverdashboard.regions.api.secrets.Sealer;
 
-/**
- * Stores each standby's {@code primary_conninfo}, encrypted.
- */
+/** Stores each standby's {@code primary_conninfo}, encrypted. */
 public final class UpstreamRows implements SlotKeeper.Notes {
   private static final String NOTE =
       """
@@ -36,9 +34,7 @@ public final class UpstreamRows implements SlotKeeper.Notes {
     this.sealer = sealer;
   }
 
-  /**
- * Skips values that were encrypted with another key, so that they are stored again.
- */
+  /** Skips values that were encrypted with another key, so that they are stored again. */
   @Override
   public Map<NodeId, String> read() throws SQLException {
     try (Connection connection = database.getConnection();
@@ -59,16 +55,12 @@ public final class UpstreamRows implements SlotKeeper.Notes {
     }
   }
 
-  /**
- * Returns the cached value, for use while the control database is unavailable.
- */
+  /** Returns the cached value, for use while the control database is unavailable. */
   Optional<String> remembered(NodeId node) {
     return Optional.ofNullable(last.get(node));
   }
 
-  /**
- * Stores nothing without a secret key. A readiness check reports the missing key.
- */
+  /** Stores nothing without a secret key. A readiness check reports the missing key. */
   @Override
   public void note(NodeId node, String upstream) throws SQLException {
     byte[] sealed;

@@ -42,27 +42,23 @@ import org.failoverdashboard.regions.api.text.Reasons;
 
 /**
  * Executes evacuations and failbacks, with one switchover per cluster and a few at a time.
- * <p>Invariant: any leader instance can continue from the control database alone. Each switchover has an idempotency key, so it is submitted only once.
+ *
+ * <p>Invariant: any leader instance can continue from the control database alone. Each switchover
+ * has an idempotency key, so it is submitted only once.
  */
 public final class MoveSchedule {
   private static final Logger LOG = System.getLogger(MoveSchedule.class.getName());
 
-  /**
- * Each switchover interrupts writes, and clusters may share hosts.
- */
+  /** Each switchover interrupts writes, and clusters may share hosts. */
   private static final int MOST_AT_ONCE = 8;
 
   /** Between near regions an undisturbed switchover has ended before (docs/benchmarks.md). */
   private static final Duration QUICK = Duration.ofMillis(200);
 
-  /**
- * How long a rejoin delays other clusters on the same hosts.
- */
+  /** How long a rejoin delays other clusters on the same hosts. */
   private static final Duration COPY = Duration.ofMinutes(1);
 
-  /**
- * The number of automatic attempts per cluster.
- */
+  /** The number of automatic attempts per cluster. */
   private static final int ATTEMPTS = 3;
 
   private final RegionMoves moves;
@@ -94,8 +90,9 @@ public final class MoveSchedule {
   }
 
   /**
- * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called every second.
- */
+   * Refreshes the closed regions and, on the leader instance, submits the next switchovers. Called
+   * every second.
+   */
   public void tend() throws SQLException {
     situation.closed(store.closed());
     if (leadership.leading()) {
@@ -120,8 +117,9 @@ public final class MoveSchedule {
   }
 
   /**
- * Starts a drill's failback on behalf of its requester. There is no time limit, because the previous leader instance may have failed.
- */
+   * Starts a drill's failback on behalf of its requester. There is no time limit, because the
+   * previous leader instance may have failed.
+   */
   private void sendBack(Stored there) throws SQLException {
     RegionMove move = there.move();
     List<String> regions = move.regions();
@@ -146,9 +144,7 @@ public final class MoveSchedule {
     return reason.substring(0, Math.min(reason.length(), Reasons.LONGEST));
   }
 
-  /**
- * Submits the next switchovers. Returns false if no work is left.
- */
+  /** Submits the next switchovers. Returns false if no work is left. */
   private boolean goesOn(Stored move, Set<String> busy) throws SQLException {
     // A waiting cluster must not block the retries of others.
     return orderNext(move, busy) > 0
@@ -157,8 +153,9 @@ public final class MoveSchedule {
   }
 
   /**
- * Returns the hosts with a running switchover or rejoin. More load there would lengthen the outage.
- */
+   * Returns the hosts with a running switchover or rejoin. More load there would lengthen the
+   * outage.
+   */
   private Set<String> busyHosts(List<Stored> latest) {
     Set<NodeId> copied = situation.workedOnSince(COPY);
     return Stream.concat(
@@ -175,9 +172,10 @@ public final class MoveSchedule {
   }
 
   /**
- * Submits switchovers and returns how many are running.
- * @param busy the hosts to skip; updated by this method
- */
+   * Submits switchovers and returns how many are running.
+   *
+   * @param busy the hosts to skip; updated by this method
+   */
   private long orderNext(Stored move, Set<String> busy) throws SQLException {
     long moveService = move.rows().stream().filter(Row::moves).count();
     int atOnce = atOnce(move.move().clusters());
@@ -219,8 +217,9 @@ public final class MoveSchedule {
   }
 
   /**
- * Returns the concurrency limit: one, plus one for every two consecutive fast switchovers. Fast means at most twice the duration of this move's fastest, which allows for distant regions.
- */
+   * Returns the concurrency limit: one, plus one for every two consecutive fast switchovers. Fast
+   * means at most twice the duration of this move's fastest, which allows for distant regions.
+   */
   static int atOnce(List<Member> clusters) {
     List<Course> courses = clusters.stream().flatMap(MoveSchedule::course).toList();
     Duration limit =
@@ -249,9 +248,7 @@ public final class MoveSchedule {
             new Course(ended, Duration.between(begun, ended), member.state() == State.MOVED));
   }
 
-  /**
- * Retries failed clusters, and returns whether a retry has started or may start soon.
- */
+  /** Retries failed clusters, and returns whether a retry has started or may start soon. */
   private boolean triedAgain(Stored move) throws SQLException {
     boolean open = false;
     for (Row row : move.rows()) {
@@ -274,9 +271,7 @@ public final class MoveSchedule {
         .isPresent();
   }
 
-  /**
- * Returns whether the original primary has caught up, which the switchover requires.
- */
+  /** Returns whether the original primary has caught up, which the switchover requires. */
   private boolean isWell(Home home) {
     return watches
         .cluster(home.cluster())
@@ -285,13 +280,14 @@ public final class MoveSchedule {
         .isPresent();
   }
 
-  /**
- * Submits the switchover. Returns false if the cluster is busy.
- */
+  /** Submits the switchover. Returns false if the cluster is busy. */
   private boolean order(Stored move, Row row) throws SQLException {
     boolean back = move.move().kind() == Kind.RETURN;
     String reason =
-        (back ? "failing back " : "evacuating ") + move.move().place() + ": " + move.move().reason();
+        (back ? "failing back " : "evacuating ")
+            + move.move().place()
+            + ": "
+            + move.move().reason();
     boolean practises =
         inventory
             .cluster(row.home().cluster())

@@ -32,9 +32,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores evacuations and failbacks in the control database.
- */
+/** Stores evacuations and failbacks in the control database. */
 public final class MoveStore {
   static final String ALL = "order by id desc limit 100";
   static final String ONE = "where id = ?";
@@ -51,8 +49,10 @@ public final class MoveStore {
   private static final String MOVES = "select * from region_move ";
 
   /**
- * Joins each cluster of a move with its destination. A cluster has failed back once any node in its original region is the primary. If the original node was deleted, any region of the move counts.
- */
+   * Joins each cluster of a move with its destination. A cluster has failed back once any node in
+   * its original region is the primary. If the original node was deleted, any region of the move
+   * counts.
+   */
   private static final String PLACES =
       """
       region_move_cluster member
@@ -68,9 +68,7 @@ public final class MoveStore {
                    else (heir.region_code = any (move.regions)) is not true end as there) place
       """;
 
-  /**
- * Finds unplanned failovers that happened before the cluster reached its destination.
- */
+  /** Finds unplanned failovers that happened before the cluster reached its destination. */
   private static final String LOST =
       """
       from failover lost
@@ -88,8 +86,9 @@ public final class MoveStore {
       """;
 
   /**
- * Reads each cluster with its latest operation, any unplanned failover, and all incidents. An operation that Patroni executes has no failover row.
- */
+   * Reads each cluster with its latest operation, any unplanned failover, and all incidents. An
+   * operation that Patroni executes has no failover row.
+   */
   private static final String MEMBERS =
       """
       select move.id as move, cluster.id, cluster.name, member.home, member.attempt, member.arrived,
@@ -159,8 +158,8 @@ public final class MoveStore {
                   "operation.cluster_id = ?", "operation.cluster_id = cluster.id"));
 
   /**
- * An evacuation does not end while a running failover may still promote a node in its regions.
- */
+   * An evacuation does not end while a running failover may still promote a node in its regions.
+   */
   private static final String END =
       """
       update region_move move set ended_at = clock_timestamp()
@@ -181,8 +180,9 @@ public final class MoveStore {
       """;
 
   /**
- * Adds primaries that arrived during the evacuation, by an earlier switchover or a manual failover.
- */
+   * Adds primaries that arrived during the evacuation, by an earlier switchover or a manual
+   * failover.
+   */
   private static final String NEWCOMERS =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
@@ -201,9 +201,7 @@ public final class MoveStore {
         set arrived = null, attempt = region_move_cluster.attempt + 1
       """;
 
-  /**
- * Never retries a failback into a closed region.
- */
+  /** Never retries a failback into a closed region. */
   private static final String AGAIN =
       """
       update region_move_cluster member set attempt = attempt + 1, arrived = null
@@ -237,9 +235,7 @@ public final class MoveStore {
       on conflict (move_id, cluster_id) do update set turn = excluded.turn
       """;
 
-  /**
- * Preserves each cluster's result when the opposite move takes over.
- */
+  /** Preserves each cluster's result when the opposite move takes over. */
   private static final String KEEP =
       """
       update region_move_cluster kept set arrived = place.there
@@ -259,9 +255,7 @@ public final class MoveStore {
       where kind = 'EVACUATE' and opened_at is null and regions && ?
       """;
 
-  /**
- * Ends failbacks whose regions are all being evacuated again.
- */
+  /** Ends failbacks whose regions are all being evacuated again. */
   private static final String END_RETURNS =
       """
       update region_move move set ended_at = clock_timestamp()
@@ -269,9 +263,7 @@ public final class MoveStore {
         select from region_move_cluster where move_id = move.id and arrived is null)
       """;
 
-  /**
- * Carries clusters that have not failed back yet into the new evacuation.
- */
+  /** Carries clusters that have not failed back yet into the new evacuation. */
   private static final String STILL_AWAY =
       """
       insert into region_move_cluster (move_id, cluster_id, turn, home)
@@ -285,9 +277,7 @@ public final class MoveStore {
       on conflict do nothing
       """;
 
-  /**
- * Assigns a cluster to its latest failback only, so that an older one cannot move it again.
- */
+  /** Assigns a cluster to its latest failback only, so that an older one cannot move it again. */
   private static final String TAKE_OVER =
       """
       delete from region_move_cluster older using {places}
@@ -327,12 +317,13 @@ public final class MoveStore {
       List<Home> homes) {}
 
   /**
- * The execution state of one cluster.
- * @param atHome whether its primary is in the original region
- * @param lately whether its operation has just ended
- * @param hangs whether its switchover is overdue
- * @param busy whether an unrelated failover is running
- */
+   * The execution state of one cluster.
+   *
+   * @param atHome whether its primary is in the original region
+   * @param lately whether its operation has just ended
+   * @param hangs whether its switchover is overdue
+   * @param busy whether an unrelated failover is running
+   */
   record Row(
       Home home,
       int attempt,
@@ -353,17 +344,13 @@ public final class MoveStore {
       return rows.stream().filter(row -> row.member().state() == state).count();
     }
 
-    /**
- * Returns the idempotency key of the cluster's switchover.
- */
+    /** Returns the idempotency key of the cluster's switchover. */
     String key(Row row) {
       return "move " + move.id() + " " + row.home().cluster() + " " + row.attempt();
     }
   }
 
-  /**
- * Stores a move and its event atomically. Returns the existing id for a repeated request.
- */
+  /** Stores a move and its event atomically. Returns the existing id for a repeated request. */
   UUID record(Entry entry, DomainEvent told) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -448,14 +435,16 @@ public final class MoveStore {
             row -> row.getString(1),
             connection.createArrayOf("text", regions.toArray()));
     if (closed != null) {
-      throw new InventoryConflictException("", closed + ". Retry that move, or fail the region back.");
+      throw new InventoryConflictException(
+          "", closed + ". Retry that move, or fail the region back.");
     }
   }
 
   /**
- * Ends a move, and stores its results and events atomically.
- * @return false if it had already ended, or a primary may still arrive in an evacuated region
- */
+   * Ends a move, and stores its results and events atomically.
+   *
+   * @return false if it had already ended, or a primary may still arrive in an evacuated region
+   */
   boolean end(Stored move, List<DomainEvent> told) throws SQLException {
     return ControlSql.transaction(
         database,
@@ -475,16 +464,12 @@ public final class MoveStore {
         });
   }
 
-  /**
- * Adds newly arrived primaries to the running evacuations.
- */
+  /** Adds newly arrived primaries to the running evacuations. */
   void listNewcomers() throws SQLException {
     Sql.update(database, NEWCOMERS);
   }
 
-  /**
- * Marks clusters as failed back, so that this move ignores their later changes.
- */
+  /** Marks clusters as failed back, so that this move ignores their later changes. */
   void keepArrived(Stored move) throws SQLException {
     Object[] home =
         move.rows().stream()
@@ -497,18 +482,17 @@ public final class MoveStore {
   }
 
   /**
- * Starts another attempt for a cluster, idempotently.
- * @return false if one has already started, or the destination is closed
- */
+   * Starts another attempt for a cluster, idempotently.
+   *
+   * @return false if one has already started, or the destination is closed
+   */
   boolean again(Stored move, Row row) throws SQLException {
     return Sql.update(
             database, AGAIN, move.move().id(), row.home().cluster().value(), row.attempt())
         > 0;
   }
 
-  /**
- * Updates a move and stores the event atomically. Returns whether a row changed.
- */
+  /** Updates a move and stores the event atomically. Returns whether a row changed. */
   boolean change(DomainEvent told, String sql, Object... parameters) throws SQLException {
     return ControlSql.transaction(
         database,

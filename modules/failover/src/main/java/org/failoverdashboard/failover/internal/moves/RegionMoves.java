@@ -57,9 +57,7 @@ import org.jspecify.annotations.Nullable;
  * Previews, stores, pauses and ends evacuations and failbacks. {@link MoveSchedule} executes them.
  */
 public final class RegionMoves implements MoveService {
-  /**
- * Previews run concurrently, because an unresponsive Patroni takes seconds.
- */
+  /** Previews run concurrently, because an unresponsive Patroni takes seconds. */
   private static final int MOST_FORESEEN_AT_ONCE = 64;
 
   private final Inventory inventory;
@@ -93,9 +91,10 @@ public final class RegionMoves implements MoveService {
   // ---- requests
 
   /**
- * The regions that a request covers.
- * @param together whether it covers a failure domain
- */
+   * The regions that a request covers.
+   *
+   * @param together whether it covers a failure domain
+   */
   record Meant(String place, List<String> regions, boolean together) {}
 
   private Meant meant(Request request) {
@@ -119,9 +118,7 @@ public final class RegionMoves implements MoveService {
         true);
   }
 
-  /**
- * Resolves a deleted region, whose clusters can still fail back to their original nodes.
- */
+  /** Resolves a deleted region, whose clusters can still fail back to their original nodes. */
   private Meant deleted(Request request) {
     String code = request.region();
     RegionMove emptied =
@@ -205,9 +202,7 @@ public final class RegionMoves implements MoveService {
     return situation.snapshot(seen).ifLeading().closing(closed);
   }
 
-  /**
- * Applies the switchover rules without contacting Patroni, which may still refuse.
- */
+  /** Applies the switchover rules without contacting Patroni, which may still refuse. */
   Decision switchOver(
       Kind kind, boolean drill, Home home, ClusterObserved seen, Set<String> closed) {
     Snapshot supposed = supposed(seen, closed);
@@ -222,8 +217,9 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
- * Returns whether to use a drill operation. A cluster that forbids drills fails back by a plain switchover.
- */
+   * Returns whether to use a drill operation. A cluster that forbids drills fails back by a plain
+   * switchover.
+   */
   boolean practises(Kind kind, boolean drill, Cluster cluster) {
     return drill
         && (kind == Kind.EVACUATE
@@ -247,8 +243,8 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
- * Lists the primaries in the regions. Refuses during a failback, whose clusters would be missed.
- */
+   * Lists the primaries in the regions. Refuses during a failback, whose clusters would be missed.
+   */
   private List<Home> inside(Meant meant) {
     boolean coming =
         asking(() -> store.read(MoveStore.OPEN)).stream()
@@ -285,10 +281,11 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
- * Lists the clusters to fail back, except those that have since returned to their own region.
- * @param closing the evacuations of these regions, oldest first
- * @param all the recent moves
- */
+   * Lists the clusters to fail back, except those that have since returned to their own region.
+   *
+   * @param closing the evacuations of these regions, oldest first
+   * @param all the recent moves
+   */
   static List<Home> away(Meant meant, List<Stored> closing, List<Stored> all) {
     if (closing.isEmpty()) {
       throw new InventoryConflictException("", meant.place() + whyOpen(meant, all));
@@ -307,7 +304,10 @@ public final class RegionMoves implements MoveService {
     }
     if (closing.stream().flatMap(it -> it.rows().stream()).anyMatch(Row::moves)) {
       throw new InventoryConflictException(
-          "", "Clusters are leaving " + meant.place() + ". Pause that move and wait for its running switchovers.");
+          "",
+          "Clusters are leaving "
+              + meant.place()
+              + ". Pause that move and wait for its running switchovers.");
     }
     // After consecutive evacuations, the first one has the cluster's original region.
     Set<ClusterId> known = new HashSet<>();
@@ -341,9 +341,7 @@ public final class RegionMoves implements MoveService {
         .orElse(" is not evacuated, so there is nothing to fail back.");
   }
 
-  /**
- * Returns whether a failback has since undone the move that brought the cluster here.
- */
+  /** Returns whether a failback has since undone the move that brought the cluster here. */
   private static boolean tookHome(Stored back, Stored emptied, Home home, List<Stored> all) {
     return back.move().kind() == Kind.RETURN
         && back.rows().stream()
@@ -360,9 +358,7 @@ public final class RegionMoves implements MoveService {
             .isPresent();
   }
 
-  /**
- * A failback may predate the evacuation, because it waits for its targets to recover.
- */
+  /** A failback may predate the evacuation, because it waits for its targets to recover. */
   private static boolean takesHome(RegionMove back, Member member, Instant since) {
     return switch (member.state()) {
       case WAITING, MOVING -> true;
@@ -372,8 +368,8 @@ public final class RegionMoves implements MoveService {
   }
 
   /**
- * @param end null if the move is running, or another operation moved the cluster
- */
+   * @param end null if the move is running, or another operation moved the cluster
+   */
   private static boolean isAfter(@Nullable Instant end, Instant since) {
     return end == null || end.isAfter(since);
   }
@@ -477,7 +473,8 @@ public final class RegionMoves implements MoveService {
     DomainEvent told = changed(id, by, "ended: the remaining clusters were not moved");
     if (move.count(State.MOVING) > 0 || !asking(() -> store.end(move, List.of(told)))) {
       throw new InventoryConflictException(
-          "", "A cluster of move " + id + " is switching over. End the move when that has finished.");
+          "",
+          "A cluster of move " + id + " is switching over. End the move when that has finished.");
     }
     emitter.tell(told);
   }

@@ -10,7 +10,9 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Competes for the leader lease, unless this instance has no usable database password, for example because its secret key is wrong. Such an instance could not fail over and would block those that can. It still competes if it has open connections or is the only instance.
+ * Competes for the leader lease, unless this instance has no usable database password, for example
+ * because its secret key is wrong. Such an instance could not fail over and would block those that
+ * can. It still competes if it has open connections or is the only instance.
  */
 public final class Candidacy {
   private static final Logger LOG = System.getLogger(Candidacy.class.getName());
@@ -21,8 +23,8 @@ public final class Candidacy {
   private boolean blind;
 
   /**
- * @param needed whether a server still responds to this instance, or no other instance runs
- */
+   * @param needed whether a server still responds to this instance, or no other instance runs
+   */
   public Candidacy(Lease lease, Inventory inventory, BooleanSupplier needed) {
     this.lease = lease;
     this.inventory = inventory;
@@ -30,8 +32,8 @@ public final class Candidacy {
   }
 
   /**
- * Renews or releases the lease. Either is a write, which proves the control database writable.
- */
+   * Renews or releases the lease. Either is a write, which proves the control database writable.
+   */
   public void renew() throws SQLException {
     String why = whyBlind();
     if (why == null) {
@@ -43,15 +45,13 @@ public final class Candidacy {
       LOG.log(
           Level.ERROR,
           "This instance will not become the leader, because it has no usable database"
-+ " password: {0}",
+              + " password: {0}",
           why);
     }
     blind = why != null;
   }
 
-  /**
- * Returns why no password is usable; null if this instance may lead.
- */
+  /** Returns why no password is usable; null if this instance may lead. */
   private @Nullable String whyBlind() {
     String why = null;
     for (Node node : inventory.clusters().stream().flatMap(it -> it.nodes().stream()).toList()) {

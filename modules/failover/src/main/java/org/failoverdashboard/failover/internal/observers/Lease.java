@@ -10,7 +10,10 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * The leader lease: a row in the control database that the leader instance renews.
- * <p>Invariants: only the database's clock decides on expiry, and an impossibly long lease predates a clock correction. The token increases with each new holder, and every failover write checks it in the same statement.
+ *
+ * <p>Invariants: only the database's clock decides on expiry, and an impossibly long lease predates
+ * a clock correction. The token increases with each new holder, and every failover write checks it
+ * in the same statement.
  */
 public final class Lease extends LeaseBelief {
   public static final String NAME = "leader";
@@ -35,8 +38,8 @@ public final class Lease extends LeaseBelief {
   private final Time time;
 
   /**
- * @param holder unique to this run of this instance
- */
+   * @param holder unique to this run of this instance
+   */
   public Lease(DataSource database, String holder, Time time) {
     super(time);
     this.database = database;
@@ -63,9 +66,7 @@ public final class Lease extends LeaseBelief {
     }
   }
 
-  /**
- * Releases the lease, so that another instance can take it at once.
- */
+  /** Releases the lease, so that another instance can take it at once. */
   public void release() throws SQLException {
     renewed(time.nanoTime(), 0);
     try (Connection connection = database.getConnection();

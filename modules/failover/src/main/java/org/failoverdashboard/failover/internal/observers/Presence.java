@@ -15,22 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes this instance's heartbeat to the control database and discovers the other instances there.
- * <p>Invariant: ages use the database's clock up to the read, and the local monotonic clock after it.
+ *
+ * <p>Invariant: ages use the database's clock up to the read, and the local monotonic clock after
+ * it.
  */
 public final class Presence implements Observers {
-  /**
- * How long an instance without a heartbeat stays listed.
- */
+  /** How long an instance without a heartbeat stays listed. */
   private static final Duration SHOWN = Duration.ofMinutes(10);
 
-  /**
- * How long an instance in a failed region is excluded from voting.
- */
+  /** How long an instance in a failed region is excluded from voting. */
   private static final Duration REMEMBERED = Duration.ofDays(3);
 
-  /**
- * How long the previous run of a restarted instance is kept.
- */
+  /** How long the previous run of a restarted instance is kept. */
   private static final Duration REPLACED = Duration.ofSeconds(10);
 
   private static final String SAY =
@@ -43,9 +39,7 @@ public final class Presence implements Observers {
       on conflict (run) do update set seen_at = clock_timestamp()
       """;
 
-  /**
- * A lease holder has the form instance/run.
- */
+  /** A lease holder has the form instance/run. */
   private static final String READ =
       """
       select observer.run, observer.name, observer.started_at,
@@ -68,8 +62,8 @@ public final class Presence implements Observers {
   private volatile Reading last;
 
   /**
- * @param region this instance's region code; null if not configured
- */
+   * @param region this instance's region code; null if not configured
+   */
   public Presence(DataSource database, UUID run, String name, @Nullable String region, Time time) {
     this.database = database;
     this.run = run;
@@ -98,9 +92,7 @@ public final class Presence implements Observers {
         .toList();
   }
 
-  /**
- * Writes the heartbeat and reads all instances.
- */
+  /** Writes the heartbeat and reads all instances. */
   void renew() throws SQLException {
     try (Connection connection = database.getConnection()) {
       Sql.update(
@@ -119,9 +111,7 @@ public final class Presence implements Observers {
     }
   }
 
-  /**
- * Deregisters this instance at shutdown.
- */
+  /** Deregisters this instance at shutdown. */
   void leave() throws SQLException {
     Sql.update(database, "delete from observer where run = ?", run);
   }

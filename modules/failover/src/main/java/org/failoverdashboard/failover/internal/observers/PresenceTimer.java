@@ -18,9 +18,7 @@ import java.lang.System.Logger.Level;
 import java.sql.SQLException;
 import org.failoverdashboard.regions.api.ControlDatabase;
 
-/**
- * Writes this instance's heartbeat every second.
- */
+/** Writes this instance's heartbeat every second. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)

@@ -21,9 +21,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/**
- * Stores the instances' votes on a primary's health in the control database.
- */
+/** Stores the instances' votes on a primary's health in the control database. */
 public final class Votes implements Electors {
   /** A vote older than this, by the database's clock, no longer counts. */
   private static final Duration FRESH = Duration.ofSeconds(2);
@@ -54,9 +52,7 @@ public final class Votes implements Electors {
                   .map(kind -> "'" + kind + "'")
                   .collect(Collectors.joining(", ")));
 
-  /**
- * Instances write a heartbeat every second.
- */
+  /** Instances write a heartbeat every second. */
   private static final String OBSERVERS =
       """
       select name, region, seen_at < clock_timestamp() - interval '3 s' from observer
@@ -114,9 +110,7 @@ public final class Votes implements Electors {
     }
   }
 
-  /**
- * Returns all registered instances, including unresponsive ones.
- */
+  /** Returns all registered instances, including unresponsive ones. */
   public List<Situation.KnownObserver> observers() throws SQLException {
     List<Situation.KnownObserver> observers = new ArrayList<>();
     try (Connection connection = database.getConnection();

@@ -25,16 +25,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores scheduled switchovers in the control database, whose clock decides when they are due.
- */
+/** Stores scheduled switchovers in the control database, whose clock decides when they are due. */
 public final class AppointmentStore {
   static final String ONE = "where appointment.id = ?";
   static final String OPEN = "where appointment.ended_at is null order by begins_at";
 
-  /**
- * Limits pending and ended rows separately, so that both are listed.
- */
+  /** Limits pending and ended rows separately, so that both are listed. */
   static final String ALL =
       """
       where appointment.id in (
@@ -45,9 +41,7 @@ public final class AppointmentStore {
         case when appointment.ended_at is null then begins_at end, appointment.id desc
       """;
 
-  /**
- * Finds recently submitted switchovers that were abandoned.
- */
+  /** Finds recently submitted switchovers that were abandoned. */
   static final String UNDONE =
       """
         left join failover on failover.id = operation.id
@@ -60,9 +54,7 @@ public final class AppointmentStore {
 
   private static final String TABLE = "appointment";
 
-  /**
- * The latest submission that still expires within the window.
- */
+  /** The latest submission that still expires within the window. */
   private static final String LAST =
       "ends_at - interval '" + OperationStore.EXPIRY.toSeconds() + " s'";
 
@@ -87,9 +79,7 @@ public final class AppointmentStore {
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
       """;
 
-  /**
- * Applies only to a switchover that has not been canceled.
- */
+  /** Applies only to a switchover that has not been canceled. */
   private static final String KEEP_AGAIN =
       """
       update appointment set ended_at = clock_timestamp(), ended_as = 'KEPT'
@@ -106,8 +96,10 @@ public final class AppointmentStore {
           + LAST;
 
   /**
- * Reopens a switchover whose operation was refused or expired, unless the cluster has a later one, and frees its idempotency key. An operation that has just expired may still have been claimed.
- */
+   * Reopens a switchover whose operation was refused or expired, unless the cluster has a later
+   * one, and frees its idempotency key. An operation that has just expired may still have been
+   * claimed.
+   */
   private static final String REOPEN =
       """
       with refused as (
@@ -170,9 +162,7 @@ public final class AppointmentStore {
       @Nullable NodeId target,
       Set<String> responsible,
       Window window) {
-    /**
- * Returns the operation's idempotency key.
- */
+    /** Returns the operation's idempotency key. */
     String key() {
       return "appointment " + appointment.id();
     }
@@ -243,41 +233,35 @@ public final class AppointmentStore {
   }
 
   /**
- * Marks the switchover as submitted, in the transaction that stores its operation.
- * @throws InventoryConflictException if it was canceled or its window has ended
- */
+   * Marks the switchover as submitted, in the transaction that stores its operation.
+   *
+   * @throws InventoryConflictException if it was canceled or its window has ended
+   */
   static void keep(Connection connection, UUID id) throws SQLException {
     if (Sql.update(connection, KEEP, id) == 0) {
-      throw new InventoryConflictException("", "The switchover was canceled, or its window has ended.");
+      throw new InventoryConflictException(
+          "", "The switchover was canceled, or its window has ended.");
     }
   }
 
-  /**
- * Marks it as submitted again after the control database lost that change.
- */
+  /** Marks it as submitted again after the control database lost that change. */
   void keepAgain(UUID id) throws SQLException {
     Sql.update(database, KEEP_AGAIN, id);
   }
 
-  /**
- * Reopens switchovers whose operation changed nothing, and returns the reasons.
- */
+  /** Reopens switchovers whose operation changed nothing, and returns the reasons. */
   Map<UUID, String> reopen() throws SQLException {
     Map<UUID, String> reopened = new HashMap<>();
     Sql.each(database, REOPEN, row -> reopened.put(row.getObject(1, UUID.class), row.getString(2)));
     return reopened;
   }
 
-  /**
- * Cancels a pending switchover, and returns whether it was pending.
- */
+  /** Cancels a pending switchover, and returns whether it was pending. */
   boolean callOff(UUID id, String why, DomainEvent told) throws SQLException {
     return callOff(id, null, why, told);
   }
 
-  /**
- * Cancels a submitted switchover that was abandoned; see {@link #UNDONE}.
- */
+  /** Cancels a submitted switchover that was abandoned; see {@link #UNDONE}. */
   boolean undone(UUID id, String why, DomainEvent told) throws SQLException {
     return callOff(id, State.KEPT, why, told);
   }

@@ -16,9 +16,7 @@ import org.failoverdashboard.regions.api.events.EventStore;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Stores approvals and denials of operations in the control database.
- */
+/** Stores approvals and denials of operations in the control database. */
 public final class ApprovalStore {
   static final String UNANSWERED =
       """
@@ -29,9 +27,7 @@ public final class ApprovalStore {
   private static final String RESPONSIBLE =
       "select cluster_id, responsible from operation where id = ? and approval_until is not null";
 
-  /**
- * Succeeds once, and only before the request expires.
- */
+  /** Succeeds once, and only before the request expires. */
   private static final String APPROVE =
       """
       update operation
@@ -50,9 +46,7 @@ public final class ApprovalStore {
       """
           + UNANSWERED;
 
-  /**
- * Returns each expired request to one caller only.
- */
+  /** Returns each expired request to one caller only. */
   private static final String EXPIRE =
       """
       update operation
@@ -66,27 +60,19 @@ public final class ApprovalStore {
   private final DataSource database;
   private final EventStore events;
 
-  /**
- * Every change is stored atomically with its event.
- */
+  /** Every change is stored atomically with its event. */
   public ApprovalStore(DataSource database, EventStore events) {
     this.database = database;
     this.events = events;
   }
 
-  /**
- * The cluster and the accountable users of a request.
- */
+  /** The cluster and the accountable users of a request. */
   record Asked(ClusterId cluster, Set<String> responsible) {}
 
-  /**
- * A request that expired without a decision.
- */
+  /** A request that expired without a decision. */
   record Expired(UUID id, String cluster) {}
 
-  /**
- * Empty if the operation is unknown or needs no approval.
- */
+  /** Empty if the operation is unknown or needs no approval. */
   Optional<Asked> asked(UUID id) throws SQLException {
     try (Connection connection = database.getConnection()) {
       return Optional.ofNullable(
@@ -102,8 +88,8 @@ public final class ApprovalStore {
   }
 
   /**
- * @throws InventoryConflictException if it is no longer pending, or another operation is running
- */
+   * @throws InventoryConflictException if it is no longer pending, or another operation is running
+   */
   void approve(UUID id, ClusterId cluster, String by, String reason, Risk risk, DomainEvent told)
       throws SQLException {
     ControlSql.transaction(
@@ -131,8 +117,8 @@ public final class ApprovalStore {
   }
 
   /**
- * @throws InventoryConflictException if it is no longer pending
- */
+   * @throws InventoryConflictException if it is no longer pending
+   */
   void deny(UUID id, String by, String reason, DomainEvent told) throws SQLException {
     ControlSql.transaction(
         database,
@@ -144,9 +130,7 @@ public final class ApprovalStore {
         });
   }
 
-  /**
- * Expires overdue requests, and returns each event to one caller only.
- */
+  /** Expires overdue requests, and returns each event to one caller only. */
   List<DomainEvent> expire(Function<Expired, DomainEvent> telling) throws SQLException {
     return ControlSql.transaction(
         database,

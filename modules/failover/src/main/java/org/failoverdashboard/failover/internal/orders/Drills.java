@@ -8,12 +8,12 @@ import org.failoverdashboard.regions.api.time.Ids;
 
 /**
  * Requests the switchover back after a drill, once the former primary streams again.
- * <p>Invariants: this happens once, and only shortly after the drill. It is skipped if another operation was requested since, and for region drills, which fail back as a whole.
+ *
+ * <p>Invariants: this happens once, and only shortly after the drill. It is skipped if another
+ * operation was requested since, and for region drills, which fail back as a whole.
  */
 public final class Drills {
-  /**
- * The reverse operation's digest is "back-of-" plus the drill's id.
- */
+  /** The reverse operation's digest is "back-of-" plus the drill's id. */
   private static final String SEND_BACK =
       LeasedStatements.HELD
           + """
@@ -50,9 +50,7 @@ public final class Drills {
     this.ids = ids;
   }
 
-  /**
- * Submits at most one switchover back. Called every second.
- */
+  /** Submits at most one switchover back. Called every second. */
   public void sendBack() throws LedgerException {
     if (leadership.leading()) {
       UUID back = ids.next();

@@ -15,9 +15,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads operations with their results. A started operation shares its id with its failover.
- */
+/** Reads operations with their results. A started operation shares its id with its failover. */
 public final class OperationReader {
   private static final String SELECT =
       """

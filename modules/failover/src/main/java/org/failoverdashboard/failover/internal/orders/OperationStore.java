@@ -25,20 +25,18 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stores requested operations in the control database.
- */
+/** Stores requested operations in the control database. */
 public final class OperationStore {
-  /**
- * An operation that has not started by then is never started.
- */
+  /** An operation that has not started by then is never started. */
   static final Duration EXPIRY = Duration.ofSeconds(60);
 
   private static final String TABLE = "operation";
 
   /**
- * Serializes the requests of one cluster. The holder may wait for the event store, so the lock must not block a claim: {@code for key share} allows non-key updates. It blocks only {@code for update}, which the previous release uses for requests (PostgreSQL manual, 13.3.2).
- */
+   * Serializes the requests of one cluster. The holder may wait for the event store, so the lock
+   * must not block a claim: {@code for key share} allows non-key updates. It blocks only {@code for
+   * update}, which the previous release uses for requests (PostgreSQL manual, 13.3.2).
+   */
   static final String LOCK =
       """
       select pg_advisory_xact_lock(hashtextextended('orders of ' || id, 0))
@@ -55,9 +53,7 @@ public final class OperationStore {
       """
           .formatted(OrderRows.UNTIL);
 
-  /**
- * An adoption is accepted during a failover, whose chosen node may be down.
- */
+  /** An adoption is accepted during a failover, whose chosen node may be down. */
   private static final String BUSY_FOR_ADOPTION = BUSY + " and failover.id is null";
 
   private static final String INSERT =
@@ -72,12 +68,13 @@ public final class OperationStore {
       """;
 
   /**
- * An operation to store.
- * @param successor the target cluster; null within one cluster
- * @param digest detects a key that is reused for another request
- * @param responsible the accountable users
- * @param risk null if no approval is required
- */
+   * An operation to store.
+   *
+   * @param successor the target cluster; null within one cluster
+   * @param digest detects a key that is reused for another request
+   * @param responsible the accountable users
+   * @param risk null if no approval is required
+   */
   record Entry(
       UUID id,
       Cluster cluster,
@@ -110,9 +107,7 @@ public final class OperationStore {
     }
   }
 
-  /**
- * Additional work in the transaction that stores an operation.
- */
+  /** Additional work in the transaction that stores an operation. */
   @FunctionalInterface
   interface Beside {
     void in(Connection connection) throws SQLException;
@@ -127,9 +122,11 @@ public final class OperationStore {
   }
 
   /**
- * Stores an operation and its events atomically. Returns the existing id for a repeated request.
- * @throws InventoryConflictException if the key was used for another request, or another operation is pending or running
- */
+   * Stores an operation and its events atomically. Returns the existing id for a repeated request.
+   *
+   * @throws InventoryConflictException if the key was used for another request, or another
+   *     operation is pending or running
+   */
   UUID record(Entry entry, List<DomainEvent> told, Beside beside) throws SQLException {
     return ControlSql.transaction(
         database,

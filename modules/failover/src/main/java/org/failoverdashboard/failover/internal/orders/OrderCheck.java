@@ -14,23 +14,22 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.text.Reasons;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates an operation request and reports all violations at once.
- */
+/** Validates an operation request and reports all violations at once. */
 public final class OrderCheck {
   private final Set<String> liftable;
 
   /**
- * @param liftable the guards that a failover request may override
- */
+   * @param liftable the guards that a failover request may override
+   */
   public OrderCheck(Set<String> liftable) {
     this.liftable = liftable;
   }
 
   /**
- * A validated request.
- * @param successor the target cluster; null within one cluster
- */
+   * A validated request.
+   *
+   * @param successor the target cluster; null within one cluster
+   */
   public record Checked(Optional<Node> target, @Nullable Cluster successor, String reason) {
     public Checked(Optional<Node> target, String reason) {
       this(target, null, reason);

@@ -28,9 +28,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/**
- * Computes the decision for an operation as a dry run.
- */
+/** Computes the decision for an operation as a dry run. */
 public final class OrderPreview implements RecordedOrders.Preview {
   private final ClusterWatches watches;
   private final Situation situation;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Validates and stores a second user's approval or denial of an operation.
+ *
  * <p>Invariant: users cannot approve their own request, or a greater loss than they were shown.
  */
 public final class RecordedApprovals implements Approvals {
@@ -33,8 +34,8 @@ public final class RecordedApprovals implements Approvals {
   private final Runnable wake;
 
   /**
- * @param wake dispatches pending operations if this instance is the leader
- */
+   * @param wake dispatches pending operations if this instance is the leader
+   */
   public RecordedApprovals(
       OrderService orderService,
       OperationReader reader,
@@ -68,9 +69,7 @@ public final class RecordedApprovals implements Approvals {
         operation, decision, now, isMore(now, told), asked.responsible().contains(who));
   }
 
-  /**
- * An unknown loss counts as greater than any known loss.
- */
+  /** An unknown loss counts as greater than any known loss. */
   private static boolean isMore(@Nullable Long now, @Nullable Long told) {
     return told != null && (now == null || now > told);
   }
@@ -100,7 +99,9 @@ public final class RecordedApprovals implements Approvals {
     if (isMore(risk.bytes(), seenBytes)) {
       throw new InventoryConflictException(
           "bytes_at_risk",
-          "The possible data loss has grown since you reviewed it: " + risk.sentence() + ". Review the request again.");
+          "The possible data loss has grown since you reviewed it: "
+              + risk.sentence()
+              + ". Review the request again.");
     }
     DomainEvent told =
         emitter.event(
@@ -139,9 +140,7 @@ public final class RecordedApprovals implements Approvals {
     emitter.tell(told);
   }
 
-  /**
- * Expires overdue requests. Called every second.
- */
+  /** Expires overdue requests. Called every second. */
   public void expire() throws SQLException {
     store.expire(this::expired).forEach(emitter::tell);
   }

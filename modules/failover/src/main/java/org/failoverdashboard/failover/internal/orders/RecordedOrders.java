@@ -27,9 +27,7 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates and stores requested operations, and reads their results.
- */
+/** Validates and stores requested operations, and reads their results. */
 public final class RecordedOrders implements OrderService {
   /** After every id there will ever be. */
   private static final UUID NEWEST = new UUID(-1, -1);
@@ -43,17 +41,15 @@ public final class RecordedOrders implements OrderService {
   private final Ids ids;
   private final Runnable wake;
 
-  /**
- * Computes a decision as a dry run.
- */
+  /** Computes a decision as a dry run. */
   @FunctionalInterface
   public interface Preview {
     Decision decide(Cluster cluster, Request request, Checked checked, Actor by);
   }
 
   /**
- * @param wake dispatches pending operations if this instance is the leader
- */
+   * @param wake dispatches pending operations if this instance is the leader
+   */
   public RecordedOrders(
       Inventory inventory,
       OrderCheck check,
@@ -80,9 +76,7 @@ public final class RecordedOrders implements OrderService {
     return preview.decide(cluster, request, checked, by);
   }
 
-  /**
- * Looks up the key first, because a repeated request may no longer be valid.
- */
+  /** Looks up the key first, because a repeated request may no longer be valid. */
   @Override
   public UUID place(
       Request request, Actor by, Set<String> responsible, @Nullable String idempotencyKey) {
@@ -90,8 +84,8 @@ public final class RecordedOrders implements OrderService {
   }
 
   /**
- * @param beside runs in the same transaction; an exception rolls back both
- */
+   * @param beside runs in the same transaction; an exception rolls back both
+   */
   UUID place(
       Request request,
       Actor by,
@@ -150,9 +144,7 @@ public final class RecordedOrders implements OrderService {
     return new Checked(Optional.empty(), successor, check.check(within, cluster).reason());
   }
 
-  /**
- * Returns the risk that a second user must approve; null if no approval is required.
- */
+  /** Returns the risk that a second user must approve; null if no approval is required. */
   private @Nullable Risk risk(Request request, Cluster cluster, Checked checked, Actor by) {
     if (request.kind() != Operation.Kind.FAILOVER || !cluster.policy().approvalRequired()) {
       return null;
@@ -212,18 +204,16 @@ public final class RecordedOrders implements OrderService {
     }
   }
 
-  /**
- * A failover is urgent, so its error explains the manual procedure.
- */
+  /** A failover is urgent, so its error explains the manual procedure. */
   private static ControlDatabaseException notTaken(Operation.Kind kind, SQLException failure) {
     if (kind != Operation.Kind.FAILOVER) {
       return unavailable(failure);
     }
     return new ControlDatabaseException(
         "The control database is unavailable, so no failover can start. If you cannot"
-+ " wait, make sure that the former primary is stopped, then promote a standby"
-+ " manually with pg_promote() or, under Patroni, patronictl failover. Load"
-+ " balancers are routed to the new primary, and the change is recorded later.",
+            + " wait, make sure that the former primary is stopped, then promote a standby"
+            + " manually with pg_promote() or, under Patroni, patronictl failover. Load"
+            + " balancers are routed to the new primary, and the change is recorded later.",
         failure);
   }
 

@@ -52,21 +52,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores scheduled switchovers and submits them when they are due.
- * <p>Invariant: one transaction submits the operation and ends the schedule entry, so a canceled switchover never runs and any leader instance can continue. A refused operation is retried within the window. A rolled-back one cancels the entry.
+ *
+ * <p>Invariant: one transaction submits the operation and ends the schedule entry, so a canceled
+ * switchover never runs and any leader instance can continue. A refused operation is retried within
+ * the window. A rolled-back one cancels the entry.
  */
 public final class StoredAppointments implements Appointments {
   private static final Logger LOG = System.getLogger(StoredAppointments.class.getName());
   private static final Actor RULE = Actor.rule("appointment");
   private static final Actor HOME = Actor.rule("home");
 
-  /**
- * How often a batch of clusters is checked for a failback.
- */
+  /** How often a batch of clusters is checked for a failback. */
   private static final Duration HOMECOMINGS = Duration.ofSeconds(30);
 
-  /**
- * The retry delay after a refusal. Each attempt creates an operation and events.
- */
+  /** The retry delay after a refusal. Each attempt creates an operation and events. */
   private static final Duration AGAIN = Duration.ofSeconds(30);
 
   private final Inventory inventory;
@@ -82,31 +81,21 @@ public final class StoredAppointments implements Appointments {
   private final Ids ids;
   private final Time time;
 
-  /**
- * Whether this instance has started the operation, even if the control database lost that.
- */
+  /** Whether this instance has started the operation, even if the control database lost that. */
   private final Predicate<UUID> begun;
 
-  /**
- * The operation of each submitted switchover, in case the control database loses it.
- */
+  /** The operation of each submitted switchover, in case the control database loses it. */
   private final Map<UUID, UUID> kept = new HashMap<>();
 
-  /**
- * When each requester was first seen without permission, in nanoseconds.
- */
+  /** When each requester was first seen without permission, in nanoseconds. */
   private final Map<UUID, Long> barred = new HashMap<>();
 
-  /**
- * The last refusal of each reopened switchover.
- */
+  /** The last refusal of each reopened switchover. */
   private final Map<UUID, Refusal> refusals = new HashMap<>();
 
   private record Refusal(String why, long atNanos) {}
 
-  /**
- * Selects the next batch of clusters to check for a failback.
- */
+  /** Selects the next batch of clusters to check for a failback. */
   private final Turns homecomings = new Turns(20);
 
   private long lookedForHomecomings;
@@ -154,7 +143,7 @@ public final class StoredAppointments implements Appointments {
       }
     }
     // A switchover to another cluster cannot be scheduled. Do not reveal that the cluster
-// exists.
+    // exists.
     Cluster of = inventory.cluster(request.cluster()).orElse(null);
     if (of != null && request.target() != null && of.node(request.target()).isEmpty()) {
       throw new InvalidInputException(List.of(OrderService.unknownTarget(of)));
@@ -163,7 +152,10 @@ public final class StoredAppointments implements Appointments {
     check(request);
     if (decision.outcome() != Outcome.SWITCH_OVER) {
       throw new InventoryConflictException(
-          "", "The switchover was not scheduled, because it would be refused now: " + decision.reason() + ".");
+          "",
+          "The switchover was not scheduled, because it would be refused now: "
+              + decision.reason()
+              + ".");
     }
     Cluster cluster = inventory.cluster(request.cluster()).orElseThrow();
     UUID id = ids.next();
@@ -203,7 +195,8 @@ public final class StoredAppointments implements Appointments {
     Instant now = time.now();
     if (request.at().isBefore(now) || request.at().isAfter(now.plus(FURTHEST))) {
       wrong.add(
-          new Violation("at", "must be in the future, by at most %d days".formatted(FURTHEST.toDays())));
+          new Violation(
+              "at", "must be in the future, by at most %d days".formatted(FURTHEST.toDays())));
     }
     if (request.window().compareTo(SHORTEST_WINDOW) < 0
         || request.window().compareTo(LONGEST_WINDOW) > 0) {
@@ -221,17 +214,17 @@ public final class StoredAppointments implements Appointments {
     String reason = Reasons.required(given);
     Appointment appointment =
         appointment(id)
-            .orElseThrow(() -> new NotInInventoryException("There is no scheduled switchover " + id + "."));
+            .orElseThrow(
+                () -> new NotInInventoryException("There is no scheduled switchover " + id + "."));
     String outcome = "canceled by " + by.name() + ": " + reason;
     if (!asking(() -> callOff(appointment, by, reason, outcome))
         && appointment(id).filter(it -> it.state() == Appointment.State.KEPT).isPresent()) {
-      throw new InventoryConflictException("", "The switchover has already been submitted and cannot be canceled.");
+      throw new InventoryConflictException(
+          "", "The switchover has already been submitted and cannot be canceled.");
     }
   }
 
-  /**
- * Cancels the switchover, and returns whether it was pending.
- */
+  /** Cancels the switchover, and returns whether it was pending. */
   private boolean callOff(Appointment appointment, Actor by, String reason, String outcome)
       throws SQLException {
     DomainEvent told = calledOff(appointment, by, reason);
@@ -276,8 +269,9 @@ public final class StoredAppointments implements Appointments {
   }
 
   /**
- * Submits due switchovers and cancels impossible ones, on the leader instance. Called every second.
- */
+   * Submits due switchovers and cancels impossible ones, on the leader instance. Called every
+   * second.
+   */
   public void tend() throws SQLException {
     if (!leadership.leading()) {
       barred.clear();
@@ -348,9 +342,7 @@ public final class StoredAppointments implements Appointments {
     }
   }
 
-  /**
- * A recent refusal delays the retry, and is the reported reason when the window ends.
- */
+  /** A recent refusal delays the retry, and is the reported reason when the window ends. */
   private @Nullable String obstacleOrRefusal(Stored each, long now) {
     String obstacle = obstacle(each);
     Refusal refusal = refusals.get(each.appointment().id());
@@ -361,9 +353,7 @@ public final class StoredAppointments implements Appointments {
         : obstacle;
   }
 
-  /**
- * Returns why the requester may no longer switch over, or null.
- */
+  /** Returns why the requester may no longer switch over, or null. */
   private @Nullable String barred(Appointment appointment) {
     Actor by = appointment.orderedBy();
     if (by.equals(HOME)) {
@@ -401,9 +391,7 @@ public final class StoredAppointments implements Appointments {
         .orElse(null);
   }
 
-  /**
- * Adds the current obstacle.
- */
+  /** Adds the current obstacle. */
   private Appointment told(Stored each) {
     Appointment appointment = each.appointment();
     if (appointment.state() != Appointment.State.TO_COME) {

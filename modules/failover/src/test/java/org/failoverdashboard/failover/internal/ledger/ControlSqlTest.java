@@ -11,11 +11,11 @@ class ControlSqlTest {
   /** Of a control database that is away, waits for a lock, or is read-only, and of a mistake. */
   @ParameterizedTest
   @CsvSource({
-    ",      The control database does not answer now.",
-    "08006, The control database does not answer now.",
-    "25006, The control database does not answer now.",
-    "55P03, The control database does not answer now.",
-    "23505, The control database refused it: ERROR: duplicate key",
+    ",      The control database is unavailable. Try again later.",
+    "08006, The control database is unavailable. Try again later.",
+    "25006, The control database is unavailable. Try again later.",
+    "55P03, The control database is unavailable. Try again later.",
+    "23505, The control database rejected the request: ERROR: duplicate key",
   })
   void distinguishesOutagesFromRejectedStatements(@Nullable String state, String said) {
     SQLException failure = new SQLException("ERROR: duplicate key\n  Detail: (7)", state);

@@ -262,8 +262,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** Scenario 18: it leads again when it wakes, and another was the leader meanwhile. */
   @Test
-  void rejectsAnOldClaimAfterRegainingTheLease()
-      throws SQLException, LedgerException {
+  void rejectsAnOldClaimAfterRegainingTheLease() throws SQLException, LedgerException {
     Claim claim = claim(first);
     control.execute("update lease set expires_at = clock_timestamp() - interval '1 s'");
     second.renew();
@@ -520,8 +519,7 @@ final class JdbcLedgerIT extends TwoObservers {
 
   /** So it follows old as a cascade, should that come back first. */
   @Test
-  void unavailableStandbyMissedTheFailoverUntilRepointed()
-      throws LedgerException {
+  void unavailableStandbyMissedTheFailoverUntilRepointed() throws LedgerException {
     ClusterId orders = cluster().id();
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(first);

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Test;
 final class LostLedgerIT extends TwoObservers {
   /** It failed over without its last second, or was restored. */
   @Test
-  void restoresAndReportsALostTerm()
-      throws SQLException, LedgerException {
+  void restoresAndReportsALostTerm() throws SQLException, LedgerException {
     Cluster known = cluster().in(7, heir.id());
 
     assertThat(ledger(first).remember(known, first.token())).isTrue();
@@ -81,8 +80,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void upstreamSurvivesALostFailover()
-      throws LedgerException, SQLException {
+  void upstreamSurvivesALostFailover() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     Claim claim = claim(ledger, first);
     assertThat(ledger.lastUpstream(heir)).isEmpty();
@@ -189,8 +187,7 @@ final class LostLedgerIT extends TwoObservers {
   }
 
   @Test
-  void restoresAfterRenewingALostLease()
-      throws LedgerException, SQLException {
+  void restoresAfterRenewingALostLease() throws LedgerException, SQLException {
     JdbcLedger ledger = ledger(first);
     claim(ledger, first);
     control.execute(
@@ -215,7 +212,7 @@ final class LostLedgerIT extends TwoObservers {
 
     assertThatThrownBy(() -> ledger.intendCut(claim, Map.of(heir, "host=old")))
         .hasMessage(
-            "the control database: ERROR: cannot execute INSERT in a read-only transaction");
+            "control database error: ERROR: cannot execute INSERT in a read-only transaction");
   }
 
   private void loseAllButTheClaim() throws SQLException {

@@ -27,9 +27,7 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.junit.jupiter.api.BeforeEach;
 
-/**
- * Two test instances that compete for the lease of one control database.
- */
+/** Two test instances that compete for the lease of one control database. */
 abstract class TwoObservers extends OneCluster {
   final Node spare = node("spare", 3);
   final List<Cluster> recovered = new ArrayList<>();

@@ -110,7 +110,7 @@ class MoveStoreIT extends ThreeClusters {
 
     assertThat(told).extracting(Member::state).startsWith(State.MOVED, State.LEFT);
     assertThat(told).extracting(Member::replaced).containsExactly(true, true, false);
-    assertThat(told.getFirst().said()).isEqualTo("its primary was lost, and replaced: it is dead");
+    assertThat(told.getFirst().said()).isEqualTo("its primary failed and was replaced: it is dead");
     assertThat(told.getFirst().incident()).isEqualTo(new UUID(5, 1));
   }
 
@@ -133,9 +133,9 @@ class MoveStoreIT extends ThreeClusters {
     assertThat(move(id).move().clusters())
         .extracting(Member::said)
         .containsExactly(
-            "the server that was its primary is not in the inventory any more",
-            "no observer that leads has begun it in time",
-            "another order of it waits or runs");
+            "its original primary is no longer in the inventory",
+            "no leader instance started it in time",
+            "another operation is pending or running");
   }
 
   @Test
@@ -148,7 +148,7 @@ class MoveStoreIT extends ThreeClusters {
         .hasMessageContaining("eu is closed already, by move " + id);
     assertThatThrownBy(() -> store.requireOpen(List.of("us", "eu")))
         .as("of a failure domain only one is")
-        .hasMessageStartingWith("eu is closed already, by move " + id + ": ");
+        .hasMessageStartingWith("eu is closed already, by move " + id + ". ");
     store.requireOpen(List.of("us"));
 
     record(entry(Kind.RETURN, null));

@@ -60,9 +60,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 
-/**
- * A fixture with observed clusters and the executor that moves them.
- */
+/** A fixture with observed clusters and the executor that moves them. */
 abstract class MovedClusters extends ThreeClusters {
   private static final Duration LONG_WATCHED = Duration.ofMinutes(10);
   private static final long WRITTEN = 1L << 30;

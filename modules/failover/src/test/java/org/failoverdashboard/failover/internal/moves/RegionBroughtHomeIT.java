@@ -21,9 +21,7 @@ import org.failoverdashboard.failover.internal.moves.MoveStore.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests failback to an evacuated region.
- */
+/** Tests failback to an evacuated region. */
 @Tag("slow")
 final class RegionBroughtHomeIT extends MovedClusters {
   @Test
@@ -158,9 +156,9 @@ final class RegionBroughtHomeIT extends MovedClusters {
     silent.add(home(3));
     UUID id = begin(Kind.RETURN);
     schedule.tend();
-    assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("goes on: hold it first");
+    assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("is running. Pause it first");
     moves.hold(id, true, ANN);
-    assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("is on its way now");
+    assertThatThrownBy(() -> moves.end(id, ANN)).hasMessageContaining("is switching over");
     end(1, "COMPLETED", home(1));
     primary(2, home(2));
 
@@ -220,7 +218,7 @@ final class RegionBroughtHomeIT extends MovedClusters {
     schedule.tend();
     assertThat(move(id).move().state()).isEqualTo(Progress.DONE);
 
-    assertThatThrownBy(() -> begin(Kind.RETURN)).hasMessageContaining("emptied together with ap");
+    assertThatThrownBy(() -> begin(Kind.RETURN)).hasMessageContaining("evacuated together with ap");
     UUID back =
         moves.begin(
             new MoveService.Request(Kind.RETURN, "ap", true, "all is well"),

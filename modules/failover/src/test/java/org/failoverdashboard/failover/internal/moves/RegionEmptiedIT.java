@@ -17,9 +17,7 @@ import org.failoverdashboard.failover.api.RegionMove.State;
 import org.failoverdashboard.regions.api.errors.InventoryConflictException;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests region evacuation.
- */
+/** Tests region evacuation. */
 final class RegionEmptiedIT extends MovedClusters {
   /** A copy of the last one's old primary would hold up its writers. */
   @Test
@@ -151,8 +149,8 @@ final class RegionEmptiedIT extends MovedClusters {
 
     assertThatThrownBy(() -> begin(Kind.EVACUATE))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("coming home to eu now");
-    assertThatThrownBy(() -> foresee(Kind.EVACUATE)).hasMessageContaining("coming home to eu now");
+        .hasMessageContaining("failing back to eu");
+    assertThatThrownBy(() -> foresee(Kind.EVACUATE)).hasMessageContaining("failing back to eu");
 
     end(1, "COMPLETED", home(1));
     UUID again = begin(Kind.EVACUATE);
@@ -165,8 +163,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Its old primary was still away when the other region was emptied again. */
   @Test
-  void failbackToAnOpenRegionContinues()
-      throws SQLException {
+  void failbackToAnOpenRegionContinues() throws SQLException {
     homeOfThird = "ap";
     execute("insert into region values ('ap', 'Ap', 0, 0, 'eu', 0)");
     execute("update node set region_code = 'ap', name = 'ap3' where id = '%s'".formatted(home(3)));
@@ -184,12 +181,12 @@ final class RegionEmptiedIT extends MovedClusters {
     assertThat(states(back)).containsExactly(State.MOVED, State.LEFT, State.WAITING);
     assertThat(states(again)).containsExactly(State.WAITING, State.MOVED);
     assertThatThrownBy(() -> foresee(Kind.RETURN, "ap"))
-        .hasMessage("ap is being brought home, by move %s: wait for its end.".formatted(back));
+        .hasMessage("ap is being failed back by move %s. Wait for it to finish.".formatted(back));
 
     moves.hold(back, true, ANN);
     moves.end(back, ANN);
     assertThatThrownBy(() -> foresee(Kind.RETURN, "ap"))
-        .hasMessageContaining("by move %s, and clusters were left behind".formatted(back));
+        .hasMessageContaining("by move %s, but some clusters did not move".formatted(back));
     moves.tryAgain(back, ANN);
     silent.clear();
     schedule.tend();
@@ -205,8 +202,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
   /** Their old primaries were still being copied. */
   @Test
-  void unfinishedFailbackCarriesOverToTheNext()
-      throws SQLException {
+  void unfinishedFailbackCarriesOverToTheNext() throws SQLException {
     empty();
     silent.addAll(List.of(home(2), home(3)));
     begin(Kind.RETURN);
@@ -245,7 +241,7 @@ final class RegionEmptiedIT extends MovedClusters {
         .extracting(Foreseen::target, Foreseen::blockedBy)
         .containsExactly(
             tuple("us1", null),
-            tuple(null, "Patroni decides about this cluster, and does not answer: it is away"),
+            tuple(null, "Patroni manages this cluster, but its API is not responding: it is away"),
             tuple("us3", null));
   }
 
@@ -255,7 +251,7 @@ final class RegionEmptiedIT extends MovedClusters {
 
     assertThat(moves.foresee(drill))
         .extracting(Foreseen::blockedBy)
-        .containsOnly("the policy allows no drills");
+        .containsOnly("the policy does not allow drills");
   }
 
   /** The region to which all had been moved is lost: the way out is the one that was emptied. */

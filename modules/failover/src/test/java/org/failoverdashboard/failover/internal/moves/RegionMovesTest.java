@@ -117,7 +117,7 @@ class RegionMovesTest {
 
     assertThatThrownBy(() -> RegionMoves.away(UK, closing, closing))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("uk was emptied together with eu");
+        .hasMessageContaining("uk was evacuated together with eu");
     assertThat(RegionMoves.away(new Meant("domain", List.of("uk"), true), closing, closing))
         .as("eu may have left the domain since")
         .containsExactly(home(1));

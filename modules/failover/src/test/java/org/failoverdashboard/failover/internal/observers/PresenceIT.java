@@ -12,9 +12,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests instance discovery on a real control database.
- */
+/** Tests instance discovery on a real control database. */
 class PresenceIT extends OneCluster {
   private static final UUID FIRST_RUN = new UUID(0, 1);
   private static final UUID SECOND_RUN = new UUID(0, 2);

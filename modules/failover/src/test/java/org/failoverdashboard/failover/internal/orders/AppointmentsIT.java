@@ -53,9 +53,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests scheduled switchovers.
- */
+/** Tests scheduled switchovers. */
 class AppointmentsIT extends LedCluster {
   private final PassingTime time = new PassingTime();
   private List<ClusterObserved> watched = List.of();
@@ -97,7 +95,7 @@ class AppointmentsIT extends LedCluster {
     UUID id = appointment(store, -1, 20);
     assertThatThrownBy(() -> appointment(store, 30, 40))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("is set already");
+        .hasMessageContaining("is already scheduled");
 
     assertThat(store.callOff(id, "no kernel yet", told())).isTrue();
 
@@ -106,8 +104,7 @@ class AppointmentsIT extends LedCluster {
   }
 
   @Test
-  void retriesARefusalWithinTheWindow()
-      throws SQLException, LedgerException {
+  void retriesARefusalWithinTheWindow() throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     appointments.tend();
@@ -130,8 +127,7 @@ class AppointmentsIT extends LedCluster {
 
   /** It failed over without its last second, to a standby that was behind. */
   @Test
-  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord()
-      throws SQLException, LedgerException {
+  void doesNotRepeatAfterTheControlDatabaseLosesTheRecord() throws SQLException, LedgerException {
     StoredAppointments appointments = appointments((_, _) -> true);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
     appointments.tend();
@@ -157,7 +153,7 @@ class AppointmentsIT extends LedCluster {
     appointments.tend();
 
     assertThat(appointments.appointment(id).orElseThrow().outcome())
-        .isEqualTo("its window is over: because");
+        .isEqualTo("its window has ended: because");
   }
 
   @Test
@@ -175,7 +171,7 @@ class AppointmentsIT extends LedCluster {
     appointments.tend();
     appointments.tend();
 
-    String why = "it was begun and undone: heir did not catch up";
+    String why = "it started and was rolled back: heir did not catch up";
     assertThat(appointments.appointment(id).orElseThrow())
         .returns(Appointment.State.CALLED_OFF, Appointment::state)
         .returns(why, Appointment::outcome);
@@ -205,14 +201,14 @@ class AppointmentsIT extends LedCluster {
     appointments.tend();
 
     assertThat(appointments.appointment(id).orElseThrow().outcome())
-        .isEqualTo("its window is over: nobody could begin it");
+        .isEqualTo("its window has ended: no leader instance started it");
   }
 
   @Test
   void cancelsWhenTheRequesterLosesPermission() throws SQLException {
     StoredAppointments appointments = appointments((_, _) -> false);
     UUID id = appointment(new AppointmentStore(database, history), -1, 20);
-    String why = "admin, who set it, may not switch orders over any more";
+    String why = "admin scheduled it, but no longer has permission to switch over orders";
 
     appointments.tend();
     assertThat(appointments.appointment(id).orElseThrow().obstacle()).isEqualTo(why);

@@ -42,9 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests approvals on a real control database.
- */
+/** Tests approvals on a real control database. */
 class ApprovalsIT extends OneCluster {
   private static final Actor ANN = Actor.person("ann");
   private static final Actor BOB = Actor.person("bob");
@@ -121,7 +119,7 @@ class ApprovalsIT extends OneCluster {
     assertThat(assess(id, "bob").yours()).isFalse();
     assertThatThrownBy(() -> approvals().approve(id, ANN, 1_000L, "I am sure"))
         .isInstanceOf(InventoryConflictException.class)
-        .hasMessageContaining("another person");
+        .hasMessageContaining("another user");
     assertThat(operation(id).state()).isEqualTo(State.AWAITS_APPROVAL);
   }
 
@@ -167,7 +165,7 @@ class ApprovalsIT extends OneCluster {
     assertThat(handedOut()).isEmpty();
     assertThat(types()).contains("operation.denied");
     assertThatThrownBy(() -> approvals().approve(denied, BOB, 1_000L, "after all"))
-        .hasMessageContaining("waits no more");
+        .hasMessageContaining("no longer awaits approval");
   }
 
   @Test
@@ -177,14 +175,14 @@ class ApprovalsIT extends OneCluster {
 
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
     assertThatThrownBy(() -> approvals().approve(id, BOB, 1_000L, "late"))
-        .hasMessageContaining("waits no more");
+        .hasMessageContaining("no longer awaits approval");
     approvals().expire();
     approvals().expire();
 
     assertThat(types())
         .containsExactly("operation.ordered", "operation.awaits_approval", "operation.expired");
     assertThat(operation(id).state()).isEqualTo(State.EXPIRED);
-    assertThat(operation(id).outcome()).contains("nobody approved it");
+    assertThat(operation(id).outcome()).contains("not approved in time");
   }
 
   @Test
@@ -203,12 +201,12 @@ class ApprovalsIT extends OneCluster {
     UUID first = place(ANN);
     Request switchover = new Request("orders", Kind.SWITCHOVER, null, List.of(), "it is back");
 
-    assertThatThrownBy(() -> place(BOB)).hasMessageContaining("waits for a second person");
+    assertThatThrownBy(() -> place(BOB)).hasMessageContaining("awaits approval");
     UUID other = orders().place(switchover, ANN, null);
 
     assertThat(operation(other).state()).isEqualTo(State.WAITING);
     assertThatThrownBy(() -> approvals().approve(first, BOB, 1_000L, "now"))
-        .hasMessageContaining("waits or runs");
+        .hasMessageContaining("is pending or running");
   }
 
   @Test

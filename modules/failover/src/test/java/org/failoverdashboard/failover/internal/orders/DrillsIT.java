@@ -46,8 +46,7 @@ class DrillsIT extends LedCluster {
   }
 
   @Test
-  void doesNotSwitchBackWhenLateSupersededOrNotLeader()
-      throws SQLException, LedgerException {
+  void doesNotSwitchBackWhenLateSupersededOrNotLeader() throws SQLException, LedgerException {
     drill();
     control.execute(
         "update failover set rejoined_at = clock_timestamp(), ended_at = ended_at - interval '11"

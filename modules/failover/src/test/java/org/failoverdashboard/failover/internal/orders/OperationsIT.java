@@ -31,9 +31,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that an operation is stored once and executed at most once.
- */
+/** Tests that an operation is stored once and executed at most once. */
 class OperationsIT extends LedCluster {
   @Test
   void operationIsPendingUntilTheLeaderClaimsIt() throws LedgerException {
@@ -88,7 +86,7 @@ class OperationsIT extends LedCluster {
 
     assertThatThrownBy(() -> orders().place(failover, ADMIN, null))
         .isInstanceOf(ControlDatabaseException.class)
-        .hasMessageContaining("promote a standby by hand");
+        .hasMessageContaining("promote a standby manually");
   }
 
   /** An observer that froze while it appended an event holds up orders for seconds. */
@@ -192,7 +190,7 @@ class OperationsIT extends LedCluster {
 
     control.execute("update operation set handed_over_at = handed_over_at - interval '3 minutes'");
     assertThat(operation(id).state()).isEqualTo(State.ABANDONED);
-    assertThat(operation(id).outcome()).contains("see who leads");
+    assertThat(operation(id).outcome()).contains("check which node is the primary");
 
     ledger().answer(ordered, decision(Outcome.SWITCH_OVER), lease.token());
     assertThat(operation(id).state()).isEqualTo(State.COMPLETED);
@@ -287,8 +285,8 @@ class OperationsIT extends LedCluster {
     assertThat(operation(anywhere).state()).isEqualTo(State.REFUSED);
     assertThat(operation(anywhere).outcome())
         .isEqualTo(
-            "a failover came between: see who is the primary now, and order it again if it is still"
-                + " to move");
+            "a failover completed after this request; check the current primary and"
+                + " request the switchover again if needed");
     UUID again = orders().place(switchover(null, "maintenance"), ADMIN, null);
     assertThat(ledger().ordered()).extracting(PlacedOrder::id).containsExactly(again);
   }
@@ -346,7 +344,7 @@ class OperationsIT extends LedCluster {
                     .extracting(InvalidInputException.Violation::field)
                     .containsExactly("reason", "target", "override[0]"));
     assertThatThrownBy(() -> orders().place(switchover("old", "why"), ADMIN, null))
-        .hasMessageContaining("is the primary already");
+        .hasMessageContaining("is already the primary");
     assertThatThrownBy(() ->
             orders()
                 .place(
