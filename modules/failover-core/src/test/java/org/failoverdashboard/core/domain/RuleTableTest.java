@@ -247,7 +247,7 @@ final class RuleTableTest {
 
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("beta");
     assertThat(decision.reason())
-        .contains("gamma takes writes on timeline 2, and nothing shows that it holds all");
+        .contains("gamma accepts writes, but lacks WAL that another standby received");
   }
 
   @Test

@@ -305,4 +305,40 @@ class SuccessionTest {
         .map(node -> node.node().name())
         .orElse("nobody");
   }
+
+  /** The primary and the middle of the cascade alpha, beta, gamma fail together. */
+  private static TestCluster brokenCascade(long middle, long last) {
+    return new TestCluster()
+        .writes("alpha", 1000)
+        .streams("beta", middle)
+        .streams("gamma", last, 1, "beta")
+        .refusesForLong("alpha")
+        .refusesForLong("beta")
+        .receivesNothing("gamma", last)
+        .writes("gamma", 1100, 2);
+  }
+
+  @Test
+  void adoptsAManualPromotionBehindAFailedCascade() {
+    assertThat(name(brokenCascade(1000, 1000).observations(), Kind.PRIMARY_SUSPECTED))
+        .isEqualTo("gamma");
+  }
+
+  @Test
+  void rejectsAPromotionBehindACascadeThatLacksKnownWal() {
+    assertThat(name(brokenCascade(999, 999).observations(), Kind.PRIMARY_SUSPECTED))
+        .isEqualTo("nobody");
+    ClusterObservations middleAhead = brokenCascade(1050, 1000).observations();
+    assertThat(name(middleAhead, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
+    assertThat(Succession.whyNobody(middleAhead)).contains("lacks WAL that another standby");
+  }
+
+  @Test
+  void rejectsAPromotionBehindACascadeWhileAStandbyStreamsFromThePrimary() {
+    ClusterObservations seen =
+        brokenCascade(1000, 1000).streams("beta", 1000, 1, "alpha").observations();
+
+    assertThat(name(seen, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
+    assertThat(Succession.whyNobody(seen)).contains("alpha may still be running");
+  }
 }

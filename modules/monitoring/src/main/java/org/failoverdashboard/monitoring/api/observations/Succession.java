@@ -172,7 +172,38 @@ public final class Succession {
     boolean followed = othersFollow(seen, writer) || isLedElsewhere(seen, writer);
     return givenUp
         ? followed || holdsAll(seen, primary, writer)
-        : lostForLong(seen, primary, nowNanos) && followed;
+        : lostForLong(seen, primary, nowNanos)
+            && (followed
+                || (diagnosis == Diagnosis.Kind.PRIMARY_SUSPECTED
+                    && replacesWithoutWitness(seen, primary, writer)));
+  }
+
+  /**
+   * Whether a manual promotion replaces a primary whose failure no standby can confirm, as behind a
+   * cascade or with two nodes. The node must hold all known WAL. Unless the primary's processes
+   * ended, the node must also have lost its WAL stream before the promotion: otherwise only this
+   * instance may have lost the primary.
+   */
+  private static boolean replacesWithoutWitness(
+      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+    ServerState asStandby = writer.rise() == null ? null : writer.rise().standby();
+    boolean lostStream =
+        asStandby != null && (asStandby.receiver() == null || !asStandby.receiver().streaming());
+    boolean ended =
+        primary
+            .failure()
+            .filter(failed -> failed.kind().meaning() == FailureKind.Meaning.DEAD_AT_ONCE)
+            .isPresent();
+    return (ended || lostStream)
+        && seen.others().stream().noneMatch(node -> follows(seen, node, primary))
+        && holdsAllKnownWal(seen, primary, writer);
+  }
+
+  private static boolean holdsAllKnownWal(
+      ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
+    return roseWithoutPrimary(seen, writer)
+        && holdsAll(seen, primary, writer)
+        && !standbysHoldMore(seen, timeline(primary), writer);
   }
 
   /** Whoever decides about the cluster has given up what the writer may lack. */
@@ -262,6 +293,10 @@ public final class Succession {
             .filter(ended -> ended.timeline() == timeline)
             .map(TimelineHistory.Ended::at)
             .findFirst()
+            .or(() ->
+                Optional.ofNullable(writer.rise())
+                    .map(NodeObservations.Rise::standby)
+                    .map(ServerState::position))
             .orElse(null);
     return left != null
         && seen.others().stream()
@@ -422,6 +457,12 @@ public final class Succession {
     String name = primary.node().name();
     if (!isCopy(primary, writer)) {
       return "takes writes and holds another database than " + name;
+    }
+    if (primary.current().isEmpty() && holdsAllKnownWal(seen, primary, writer)) {
+      return "accepts writes and holds all known WAL, but %s may still be running".formatted(name);
+    }
+    if (seen.fork(writer).isEmpty() && standbysHoldMore(seen, timeline(primary), writer)) {
+      return "accepts writes, but lacks WAL that another standby received from " + name;
     }
     String last =
         primary
