@@ -3,24 +3,17 @@ package org.failoverdashboard.core.plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Loss;
 import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.core.domain.Candidates;
+import org.failoverdashboard.core.plan.FailoverState.Trigger;
 import org.failoverdashboard.regions.api.inventory.Node;
-import org.failoverdashboard.regions.api.inventory.NodeId;
-import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -64,19 +57,9 @@ public final class Failover {
   private final Mandate mandate;
   private final OldPrimary oldPrimary;
   private final FirstWrite firstWrite;
-  private final Map<NodeId, String> upstreams = new HashMap<>();
-  private final Set<NodeId> mayBeCut = new HashSet<>();
+  private final FailoverStandbys standbys;
 
-  /** The system identifiers of those that this observer itself has asked. */
-  private final Map<NodeId, String> databases = new ConcurrentHashMap<>();
-
-  private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
-  private final Set<NodeId> gone = new HashSet<>();
-  private final Set<NodeId> followersOfTheGone = ConcurrentHashMap.newKeySet();
-  private Together.@Nullable Pending<Servers.Upstream> asked;
-  private int promotedTimeline;
-  private boolean perhapsPromotes;
-  private boolean promotes;
+  private FailoverState state = FailoverState.CLAIMED;
   private Duration waitedForRecovery = Duration.ZERO;
 
   public Failover(
@@ -98,7 +81,8 @@ public final class Failover {
     this.mandate = new Mandate(claim, ledger, report, time, patience.intent());
     this.oldPrimary = new OldPrimary(claim.electorate(), servers, together, mandate, time);
     this.firstWrite = new FirstWrite(claim, servers, ledger, mandate, report, patience);
-    this.promotedTimeline = claim.electorate().timeline() + 1;
+    this.standbys =
+        new FailoverStandbys(claim, servers, ledger, together, mandate, report, patience);
   }
 
   /**
@@ -107,12 +91,7 @@ public final class Failover {
    */
   public static Together.Pending<Servers.Upstream> ask(
       Electorate electorate, Servers servers, Together together) {
-    return together.begin(cuttable(electorate).toList(), servers::upstream);
-  }
-
-  /** Whom nobody works on: one that is in maintenance may not answer, and is left alone. */
-  private static Stream<Node> cuttable(Electorate electorate) {
-    return electorate.standbys().stream().filter(node -> !node.maintenance());
+    return together.begin(FailoverStandbys.cuttable(electorate).toList(), servers::upstream);
   }
 
   /**
@@ -123,7 +102,7 @@ public final class Failover {
    */
   public FailoverEnd begin(Together.Pending<Servers.Upstream> upstreams)
       throws InterruptedException {
-    asked = upstreams;
+    standbys.usePrefetched(upstreams);
     String manager =
         upstreams.await().values().stream()
             .filter(upstream -> electorate().mayBeCopied(upstream.database()))
@@ -138,8 +117,7 @@ public final class Failover {
 
   /** What an earlier leader left, or nothing, taken over. */
   void takeOver(Progress progress) {
-    upstreams.putAll(progress.upstreams());
-    mayBeCut.addAll(progress.upstreams().keySet());
+    standbys.resumeFrom(progress);
     if (progress.fencing()) {
       oldPrimary.perhapsFenced();
     }
@@ -194,11 +172,8 @@ public final class Failover {
       throws InterruptedException {
     takeOver(progress);
     try {
-      List<Node> cut = perhapsCut();
-      mandate.intend(Map.of(Step.RESTORE, cut));
-      restore(cut);
-      ledger.abandoned(claim, reason);
-      return new FailoverEnd.Abandoned(rule, reason);
+      reattachStandbys();
+      return recordAbandoned(rule, reason);
     } catch (LedgerException lost) {
       return new FailoverEnd.Suspended(lost.reason());
     }
@@ -214,9 +189,7 @@ public final class Failover {
     takeOver(progress);
     try {
       if (isFenced(chosen)) {
-        List<Node> cut = perhapsCut();
-        mandate.intend(Map.of(Step.RESTORE, cut));
-        restore(cut);
+        reattachStandbys();
       }
       return new FailoverEnd.Suspended(
           chosen.name()
@@ -249,8 +222,7 @@ public final class Failover {
       if (cut != null && !isFenced(cut)) {
         return new FailoverEnd.Suspended(cut.name() + " was to be promoted, and may have been");
       }
-      ledger.abandoned(claim, reason);
-      return new FailoverEnd.Abandoned(rule, reason);
+      return recordAbandoned(rule, reason);
     } catch (LedgerException lost) {
       return new FailoverEnd.Suspended(lost.reason());
     }
@@ -258,9 +230,9 @@ public final class Failover {
 
   private FailoverEnd promoteBest(boolean proved) throws LedgerException, InterruptedException {
     oldPrimary.tryToFence();
-    cutAll();
-    return switch (choose()) {
-      case Candidates.Choice.Refuse refuse when gone.isEmpty() ->
+    detachAll();
+    return switch (standbys.selectCandidate(proved && !electorate().mayLive())) {
+      case Candidates.Choice.Refuse refuse when standbys.noneExcluded() ->
           abandon(refuse.rule(), refuse.reason());
       case Candidates.Choice.Refuse refuse ->
           new FailoverEnd.Suspended(
@@ -277,136 +249,19 @@ public final class Failover {
     };
   }
 
-  /** Those that were read and are gone since count for what may be lost, and cannot be chosen. */
-  private Candidates.Choice choose() {
-    return Candidates.choose(electorate(), readings.values(), gone);
+  private void detachAll() throws LedgerException, InterruptedException {
+    standbys.detachAll(prepareDetach());
   }
 
-  /** Cuts every standby that answers. */
-  private void cutAll() throws LedgerException, InterruptedException {
-    Collection<Node> standbys = intendCut();
-    readings.keySet().retainAll(gone);
-    beginCut(standbys).await();
-  }
-
-  /**
-   * Records that every standby that answers is about to be cut, and what it streams from; returns
-   * them. Nothing is done to them yet, and nothing ever to a server of another cluster.
-   */
-  Collection<Node> intendCut() throws LedgerException, InterruptedException {
-    List<Node> standbys = cuttable(electorate()).filter(node -> !gone.contains(node.id())).toList();
-    Together.Pending<Servers.Upstream> answers =
-        asked == null ? together.begin(standbys, servers::upstream) : asked;
-    asked = null;
-    Map<Node, Servers.Upstream> found = new LinkedHashMap<>(answers.await());
-    found.keySet().retainAll(standbys);
-    Map<Node, String> now = new LinkedHashMap<>();
-    found.forEach((node, upstream) -> {
-      databases.put(node.id(), upstream.database());
-      if (isStranger(node)) {
-        report.failed(Step.CUT, node, whyLeftAlone(node));
-      } else {
-        now.put(node, upstream.connection());
-      }
-    });
-    for (Map.Entry<Node, String> each : now.entrySet()) {
-      if (each.getValue().isEmpty()) {
-        each.setValue(upstreamBefore(each.getKey()));
-      }
-    }
-    mandate.intend(Map.of(Step.CUT, List.copyOf(now.keySet())), () -> ledger.intendCut(claim, now));
-    now.forEach((node, upstream) -> upstreams.putIfAbsent(node.id(), upstream));
-    return now.keySet();
-  }
-
-  /** Of one that is cut already: by a failover, maybe, whose records were lost. */
-  private String upstreamBefore(Node standby) throws LedgerException {
-    String before = ledger.lastUpstream(standby);
-    return electorate()
-        .cluster()
-        .node(electorate().oldPrimary())
-        .filter(_ -> !before.isEmpty())
-        .map(primary -> ConnectionString.leading(before, primary.replicationAddress()))
-        .orElse(before);
-  }
-
-  /** Whether its address serves another cluster by now, as after an upgrade to new servers. */
-  private boolean isStranger(Node node) {
-    String database = databases.get(node.id());
-    return database != null && !electorate().mayBeCopied(database);
-  }
-
-  private String whyLeftAlone(Node stranger) {
-    return "%s holds another database than %s, and is left alone: correct its address"
-        .formatted(stranger.name(), electorate().oldPrimaryName());
-  }
-
-  /** Takes a step on a standby that an earlier leader may have cut: another may be there since. */
-  private <T> T take(Step step, Node node, Mandate.Effect<T> effect)
-      throws ServerException, InterruptedException {
-    if (!databases.containsKey(node.id()) || isStranger(node)) {
-      mandate.take(step, node, () -> requireCopy(node));
-    }
-    return mandate.take(step, node, effect);
-  }
-
-  /** Why that one is not among those that {@link #intendCut} found, as far as it tells by now. */
-  String whyNotCut(Node standby) {
-    try {
-      requireCopy(standby);
-      return standby.name() + " did not answer";
-    } catch (ServerException why) {
-      return why.reason();
-    }
-  }
-
-  private Node requireCopy(Node node) throws ServerException {
-    databases.put(node.id(), servers.upstream(node).database());
-    if (isStranger(node)) {
-      throw new ServerException(false, whyLeftAlone(node));
-    }
-    return node;
-  }
-
-  /** Begins to cut those; where they stand then is kept. */
-  Together.Pending<Reading> beginCut(Collection<Node> standbys) {
-    standbys.forEach(node -> mayBeCut.add(node.id()));
-    return together.begin(standbys, node -> mandate.take(Step.CUT, node, () -> cut(node)));
-  }
-
-  /** Cuts one alone, and returns where it stands for good. */
-  Reading cutNow(Node standby) throws ServerException, InterruptedException {
-    mayBeCut.add(standby.id());
-    return mandate.take(Step.CUT, standby, () -> cut(standby));
-  }
-
-  private Reading cut(Node node) throws ServerException, InterruptedException {
-    Reading cut = servers.cut(node, patience.cut());
-    if (gone.stream().anyMatch(dead -> streamsFrom(cut, dead))) {
-      throw new ServerException(
-          false, "%s still receives WAL from %s".formatted(node.name(), cut.receivesFrom()));
-    }
-    boolean followedTheGone = !gone.isEmpty() && cut.timeline() == promotedTimeline;
-    if (followedTheGone) {
-      followersOfTheGone.add(node.id());
-    }
-    Reading reading = followedTheGone ? cut.onTimeline(electorate().timeline()) : cut;
-    readings.put(node.id(), reading);
-    return reading;
-  }
-
-  /** What it would confirm to one that was promoted and is gone is not known. */
-  private boolean streamsFrom(Reading standby, NodeId sender) {
-    return electorate()
-        .cluster()
-        .node(sender)
-        .filter(node -> node.replicationAddress().equals(standby.receivesFrom()))
-        .isPresent();
+  /** Records the intent to detach the reachable standbys, and returns them. */
+  Collection<Node> prepareDetach() throws LedgerException, InterruptedException {
+    state = state.after(Trigger.DETACH);
+    return standbys.intendCut();
   }
 
   FailoverEnd promote(Node chosen, Loss loss) throws LedgerException, InterruptedException {
     Veto objection = counsel.objection(electorate()).orElse(null);
-    if (objection != null && gone.isEmpty()) {
+    if (objection != null && standbys.noneExcluded()) {
       return abandon("vetoed", objection.reason());
     }
     tellFenced(loss);
@@ -441,31 +296,31 @@ public final class Failover {
    */
   FailoverEnd finish(Node chosen, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
-    List<Node> others = followersOf(chosen);
+    List<Node> others = standbys.followersOf(chosen);
     Duration limit = others.isEmpty() ? patience.promote() : SOON;
-    perhapsPromotes = true;
+    state = state.after(Trigger.RECORD_PROMOTION);
     mandate.intend(
         Map.of(Step.PROMOTE, List.of(chosen), Step.REPOINT, others, Step.PROVE, List.of(chosen)));
-    promotes = true;
+    state = state.after(Trigger.PROMOTE);
     if (oldPrimary.isTried()) {
       // Whatever starts it again may be quicker than a promotion that has much to replay.
       oldPrimary.watchFor(limit.plus(patience.prove()));
     }
-    Together.Pending<Node> following =
-        together.begin(others, node -> take(Step.REPOINT, node, () -> follow(node, chosen)));
+    Together.Pending<Node> following = together.begin(others, node -> follow(node, chosen));
     try {
-      Servers.Promoted promoted = take(Step.PROMOTE, chosen, () -> servers.promote(chosen, limit));
-      promotedTimeline = promoted.timeline();
+      Servers.Promoted promoted = standbys.promote(chosen, limit);
       report.promoted(chosen, promoted, loss);
-      firstWrite.prove(chosen, others.stream().filter(this::turnsSoon).toList());
+      firstWrite.prove(chosen, others.stream().filter(standbys::canFollowSoon).toList());
       counsel.leads(chosen);
+      publish(chosen, loss != null && loss.isExcluded());
+      awaitFollowers(chosen, following, others);
     } catch (RecoveryException late) {
       following.cancel();
       waitedForRecovery = waitedForRecovery.plus(limit);
       if (waitedForRecovery.compareTo(patience.promote()) < 0) {
         return passOver(chosen, loss);
       }
-      return isOldPrimaryBack() && gone.isEmpty() && isFenced(chosen)
+      return isOldPrimaryBack() && standbys.noneExcluded() && isFenced(chosen)
           ? openOldPrimary(late.reason())
           : new FailoverEnd.Suspended(late.reason());
     } catch (ServerException failed) {
@@ -475,10 +330,12 @@ public final class Failover {
           : new FailoverEnd.Suspended(
               "%s; should %s be gone, it may have been promoted: start it again, or keep it stopped, promote another one by hand, and have an order to adopt name that"
                   .formatted(failed.reason(), chosen.name()));
+    } finally {
+      // No repoint task may outlive this attempt: the supervisor may resume the failover at once.
+      following.cancel();
     }
-    publish(chosen, loss != null && loss.isExcluded());
-    awaitFollowers(chosen, following, others);
     ledger.completed(claim);
+    state = state.after(Trigger.COMPLETE);
     return new FailoverEnd.Completed(chosen);
   }
 
@@ -508,18 +365,12 @@ public final class Failover {
    */
   private FailoverEnd passOver(Node late, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
-    cutAll();
-    // It may have begun its next timeline: a server does before its recovery_end_command runs, and
-    // takes no writes until that has ended (PostgreSQL's xlog.c, StartupXLOG).
-    readings.computeIfPresent(
-        late.id(), (_, reading) -> reading.onTimeline(electorate().timeline()));
-    Set<NodeId> passed = new HashSet<>(gone);
-    passed.add(late.id());
-    Candidates.Choice choice = Candidates.choose(electorate(), readings.values(), passed);
+    detachAll();
+    Candidates.Choice choice = standbys.selectReplacementFor(late);
     if (choice instanceof Candidates.Choice.Promote next
-        && mayReplace(next, readings.get(late.id()))
+        && mayReplace(next, standbys.position(late))
         && isFenced(late)) {
-      gone.add(late.id());
+      standbys.exclude(late);
       return finish(next.node(), next.loss());
     }
     return finish(late, loss);
@@ -533,7 +384,7 @@ public final class Failover {
    *     recovery by now
    */
   private boolean mayReplace(Candidates.Choice.Promote next, @Nullable Reading late) {
-    Reading reading = readings.get(next.node().id());
+    Reading reading = standbys.position(next.node());
     if (late == null || reading == null) {
       return false;
     }
@@ -554,19 +405,14 @@ public final class Failover {
   }
 
   private FailoverEnd next(Node dead) throws LedgerException, InterruptedException {
-    gone.add(dead.id());
+    standbys.exclude(dead);
     return promoteBest(true);
-  }
-
-  /** Nothing speaks against whom only an earlier leader has read. */
-  private boolean turnsSoon(Node follower) {
-    Reading cut = readings.get(follower.id());
-    return cut == null || cut.turnsSoon();
   }
 
   private void publish(Node chosen, boolean nothingLost) throws LedgerException {
     report.intended(Step.PUBLISH, List.of(chosen));
     ledger.publish(claim, chosen, nothingLost);
+    state = state.after(Trigger.PUBLISH);
     report.published(chosen);
   }
 
@@ -584,8 +430,7 @@ public final class Failover {
   }
 
   private Node follow(Node node, Node primary) throws ServerException, InterruptedException {
-    String upstream = upstreams.getOrDefault(node.id(), "");
-    servers.follow(node, upstream, primary, electorate().timeline(), patience.follow());
+    standbys.repoint(node, primary);
     counsel.streams(node, primary);
     return node;
   }
@@ -604,48 +449,43 @@ public final class Failover {
    * that waits for nobody: whoever lost it is pointed to it later, as after {@link #giveWay}.
    */
   FailoverEnd giveBack(String rule, String reason) throws LedgerException, InterruptedException {
+    state = state.after(Trigger.ROLL_BACK);
     oldPrimary.leave();
-    List<Node> cut = perhapsCut();
+    List<Node> cut = standbys.perhapsCut();
     List<Node> fenced = oldPrimary.toLift();
     mandate.intend(Map.of(Step.RESTORE, cut, Step.LIFT, fenced));
-    int restored = restore(cut);
+    int restored = standbys.restore(cut);
     int lifted =
         together
             .begin(fenced, node -> mandate.take(Step.LIFT, node, () -> lift(node)))
             .await()
             .size();
-    if (restored < perhapsCut().size() && !rule.equals(PRIMARY_BACK)) {
-      return new FailoverEnd.Suspended("not every standby has its upstream back");
+    if (restored < standbys.perhapsCut().size() && !rule.equals(PRIMARY_BACK)) {
+      return new FailoverEnd.Suspended(
+          reason + "; not every standby could be reattached" + standbys.errors(Step.RESTORE));
     }
     if (lifted < fenced.size()) {
       return new FailoverEnd.Suspended("the old primary may be fenced, and it does not answer");
     }
-    ledger.abandoned(claim, reason);
-    return new FailoverEnd.Abandoned(rule, reason);
-  }
-
-  private List<Node> perhapsCut() {
-    return electorate().standbys().stream()
-        .filter(node -> mayBeCut.contains(node.id()) && !isStranger(node))
-        .toList();
-  }
-
-  /** How many have their upstream back. */
-  private int restore(List<Node> cut) throws InterruptedException {
-    return together
-        .begin(cut, node -> take(Step.RESTORE, node, () -> restore(node)))
-        .await()
-        .size();
+    return recordAbandoned(rule, reason);
   }
 
   /** Gives those their upstream back without a new record, while nobody else can act. */
   void restoreUnrecorded(Collection<Node> cut) throws InterruptedException {
-    together.begin(cut, node -> leads() ? restore(node) : node).await();
+    together.begin(cut, node -> leads() ? standbys.restore(node) : node).await();
   }
 
-  Node restore(Node node) throws ServerException {
-    servers.restore(node, upstreams.getOrDefault(node.id(), ""));
-    return node;
+  private void reattachStandbys() throws LedgerException, InterruptedException {
+    state = state.after(Trigger.ROLL_BACK);
+    List<Node> detached = standbys.perhapsCut();
+    mandate.intend(Map.of(Step.RESTORE, detached));
+    standbys.restore(detached);
+  }
+
+  private FailoverEnd recordAbandoned(String rule, String reason) throws LedgerException {
+    state = state.after(Trigger.ABANDON);
+    ledger.abandoned(claim, reason);
+    return new FailoverEnd.Abandoned(rule, reason);
   }
 
   private Node lift(Node node) throws ServerException {
@@ -653,27 +493,12 @@ public final class Failover {
     return node;
   }
 
-  /**
-   * Two that are promoted from the same timeline both call theirs the next: whoever followed the
-   * first would not notice that the second's is another, and mix the two. It stays cut.
-   */
-  private List<Node> followersOf(Node chosen) {
-    boolean knowsTheGone = followersOfTheGone.contains(chosen.id());
-    return electorate().standbys().stream()
-        .filter(node -> upstreams.containsKey(node.id()) && !isStranger(node))
-        .filter(node -> !node.equals(chosen) && !gone.contains(node.id()))
-        .filter(node -> knowsTheGone || !followersOfTheGone.contains(node.id()))
-        .toList();
+  FailoverState state() {
+    return state;
   }
 
-  /** Whether somebody may have been promoted by now, and the control database knows of it. */
-  boolean promotes() {
-    return promotes;
-  }
-
-  /** Whether a promotion may be recorded, though the control database never answered. */
-  boolean perhapsPromotes() {
-    return perhapsPromotes;
+  FailoverStandbys standbys() {
+    return standbys;
   }
 
   /** Whether nobody else can act on the cluster. */

@@ -36,6 +36,15 @@ public interface Servers {
   Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException;
 
   /**
+   * Keeps a standby that has lost its primary from reconnecting, without writing to its disk, and
+   * returns its final position. {@link #follow}, {@link #restore} or a restart ends the pause.
+   */
+  default Reading pauseReplication(Node standby, Duration timeout)
+      throws ServerException, InterruptedException {
+    throw new ServerException(false, "replication cannot be paused on " + standby.name());
+  }
+
+  /**
    * Reads a standby that was cut once more, when nothing would keep it in recovery any more, or
    * after that time.
    */

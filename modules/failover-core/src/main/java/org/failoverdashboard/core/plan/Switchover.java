@@ -74,7 +74,7 @@ public final class Switchover {
   public FailoverEnd begin() throws InterruptedException {
     List<Node> standbys = List.of();
     try {
-      standbys = List.copyOf(failover.intendCut());
+      standbys = List.copyOf(failover.prepareDetach());
       failover
           .mandate()
           .intend(
@@ -83,7 +83,7 @@ public final class Switchover {
       quiescing = true;
       return quiesceAndPromote(standbys);
     } catch (LedgerException lost) {
-      return quiescing && !failover.promotes()
+      return quiescing && !failover.state().isPromotionRecorded()
           ? releaseUnrecorded(standbys, lost.reason())
           : new FailoverEnd.Suspended(lost.reason());
     }
@@ -125,8 +125,8 @@ public final class Switchover {
     }
     List<Node> cut = new ArrayList<>(standbys);
     try {
-      if (failover.perhapsPromotes()) {
-        failover.restore(target);
+      if (failover.state() == FailoverState.RECORDING_PROMOTION) {
+        failover.standbys().restore(target);
         cut.remove(target);
         if (!failover.leads()) {
           // Whoever leads by now may have promoted the target while this observer slept.
@@ -150,10 +150,10 @@ public final class Switchover {
   private FailoverEnd quiesceAndPromote(Collection<Node> standbys)
       throws LedgerException, InterruptedException {
     if (!standbys.contains(target)) {
-      return undo("target-lost", failover.whyNotCut(target));
+      return undo("target-lost", failover.standbys().whyNotCut(target));
     }
     List<Node> others = standbys.stream().filter(node -> !node.equals(target)).toList();
-    Together.Pending<Reading> cutting = failover.beginCut(others);
+    Together.Pending<Reading> cutting = failover.standbys().beginCut(others);
     Lsn end;
     try {
       end = quiesced();
@@ -262,7 +262,7 @@ public final class Switchover {
    * for more.
    */
   private Reading cutTarget() throws ServerException, LedgerException, InterruptedException {
-    Reading held = failover.cutNow(target);
+    Reading held = failover.standbys().cutNow(target);
     long begun = time.nanoTime();
     for (int slices = 0;
         held.staysInRecovery() && waited(begun, slices).compareTo(HELD_UP) < 0;

@@ -120,8 +120,8 @@ final class FailoverFenceTest extends DeadPrimary {
     world.server("gamma").down = true;
     Progress begun = world.progress(claim(cluster));
 
-    assertThat(failover().giveUp(begun, "proof-lost", "nobody knows"))
-        .isEqualTo(new FailoverEnd.Suspended("not every standby has its upstream back"));
+    assertThat(failover().giveUp(begun, "proof-lost", "test reason"))
+        .isEqualTo(new FailoverEnd.Suspended("test reason; not every standby could be reattached; cannot change primary_conninfo: gamma refuses connections"));
     assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
         .isInstanceOf(FailoverEnd.Abandoned.class);
   }

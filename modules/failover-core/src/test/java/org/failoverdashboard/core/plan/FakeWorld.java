@@ -49,6 +49,7 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
     boolean silent;
 
     boolean fenced;
+    boolean diskFull;
 
     /** Something keeps it in recovery when it is promoted. */
     boolean heldUp;
@@ -158,6 +159,9 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
     call("cut " + standby.name());
     requireIntent(Step.CUT, standby);
     Server server = up(standby);
+    if (server.diskFull) {
+      throw new ServerException(false, standby.name() + ": No space left on device");
+    }
     server.upstream = "";
     return new Reading(
         standby,
@@ -174,6 +178,14 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
 
   /** How long a standby that is held up was waited for, in all. */
   Duration waitedToSettle = Duration.ZERO;
+
+  @Override
+  public Reading pauseReplication(Node standby, Duration timeout) throws ServerException {
+    call("pause " + standby.name());
+    requireIntent(Step.CUT, standby);
+    Server server = up(standby);
+    return new Reading(standby, new Lsn(server.position), server.timeline, true);
+  }
 
   @Override
   public Reading settled(Reading cut, Duration patience) {

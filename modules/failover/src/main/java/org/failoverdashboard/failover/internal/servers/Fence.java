@@ -4,10 +4,7 @@ import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
 import static org.failoverdashboard.failover.internal.servers.NodeSql.text;
 
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -16,8 +13,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.core.plan.Servers.Retired;
-import org.failoverdashboard.monitoring.api.sql.NodeConnections;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
@@ -31,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * (PostgreSQL's utility.c, PreventCommandIfReadOnly, and be-fsstubs.c). So commits also wait for a
  * synchronous standby that does not exist, which holds whatever writes. Sessions that began before
  * are ended. Only who turns off both is still answered, or whose timeout ends the wait of {@code
- * COMMIT PREPARED}: {@link #complete} takes that from roles and databases. A session that does it
- * itself, or commits to unlogged tables alone (xact.c, {@code RecordTransactionCommit}), is held by
- * nothing but a stopped server, and {@link FencedWriters} finds it out. To close its database to
+ * COMMIT PREPARED}: {@link CatalogFence} takes that from roles and databases. A session that does
+ * it itself, or commits to unlogged tables alone (xact.c, {@code RecordTransactionCommit}), is held
+ * by nothing but a stopped server, and {@link FencedWriters} finds it out. To close its database to
  * new sessions would keep others from the new primary: libpq goes on to the next host only from a
  * server that says it is not ready (fe-connect.c, {@code PQconnectPoll}).
  */
@@ -123,91 +118,6 @@ final class Fence {
 
   private static final String UNREAD =
       "select exists (select from pg_file_settings where %s)".formatted(SettingsFiles.UNREAD);
-
-  /** What the command that started the server keeps open, whatever {@code ALTER SYSTEM} says. */
-  static final String STARTED_OPEN =
-      "select name from (%s) started where setting in ('off', 'local')"
-          .formatted(ServerSettings.OF_COMMAND_LINE);
-
-  /**
-   * Whose timeout would end the wait of {@code COMMIT PREPARED} with success: that waits within its
-   * statement (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
-   */
-  static final String TIMEOUTS =
-      """
-      select format('ALTER %s SET statement_timeout = 0 /* was %s */',
-               case when setrole = 0 and setdatabase <> 0 then 'DATABASE ' || quote_ident(datname)
-                 else 'ROLE ' || coalesce(quote_ident(rolname), 'ALL')
-                   || coalesce(' IN DATABASE ' || quote_ident(datname), '') end,
-               own) as remedy
-      from pg_db_role_setting cross join unnest(setconfig) own
-        left join pg_roles on pg_roles.oid = setrole
-        left join pg_database on pg_database.oid = setdatabase
-      where exists (select from pg_prepared_xacts)
-        and own ~ '^statement_timeout=[^0]'\
-      """;
-
-  /** What has to be changed there so that the fence holds everybody. */
-  private static final String CHANGES =
-      """
-      select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
-      union all select null, 'ALTER ROLE ALL SET ' || name || ' = on' from (%s) started
-      union all select datname, remedy from (%s) subscriptions
-      union all select null, remedy from (%s) timeouts
-      """
-          .formatted(
-              ServerSettings.OF_OWNERS, STARTED_OPEN, WaitForNobody.EVERY_SUBSCRIPTION, TIMEOUTS);
-
-  /**
-   * @param database in which it has to be made; null for any
-   */
-  private record Change(@Nullable String database, String statement) {
-    String words() {
-      return database == null ? statement : statement + " in database " + database;
-    }
-  }
-
-  /** One more than the latest transaction that wrote and has ended. */
-  static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
-
-  /**
-   * Those that were committed since {@code {next}} was {@link #NEXT}. Whoever waits for standbys is
-   * none of them: it is in progress until it is answered, or ended (PostgreSQL's xact.c, {@code
-   * CommitTransaction}).
-   */
-  static final String COMMITTED =
-      """
-      select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
-      where pg_xact_status(id::text::xid8) = 'committed'\
-      """
-          .formatted(NEXT, NEXT);
-
-  /** Enough for a commit to come to its wait, on a server that does little else. */
-  static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
-
-  static final Duration LONGEST_WAIT = Duration.ofMillis(500);
-
-  private static final String COMMIT =
-      """
-      do $$ begin
-        perform set_config('synchronous_commit', '{level}', true),
-          set_config('client_min_messages', 'warning', true),
-          pg_logical_emit_message(true, 'failover-dashboard', 'waits');
-        commit;
-      end $$\
-      """;
-
-  /** query_canceled. */
-  private static final String CANCELLED = "57014";
-
-  /** What came of a commit that insists. */
-  enum Tried {
-    /** It was not acknowledged. */
-    HELD,
-    ACKNOWLEDGED,
-    /** It did not come so far. */
-    UNKNOWN
-  }
 
   /**
    * What a server says of waiting for standbys.
@@ -325,7 +235,7 @@ final class Fence {
     }
   }
 
-  private static int endSessions(Connection connection) throws SQLException {
+  static int endSessions(Connection connection) throws SQLException {
     return NodeSql.roundTrip(connection, row -> row.getInt(1), END_SESSIONS);
   }
 
@@ -396,104 +306,5 @@ final class Fence {
         value == null
             ? "alter system reset " + name
             : "alter system set " + name + " = '" + NodeSql.escaped(connection, value) + "'");
-  }
-
-  /**
-   * Fences a server whose history is over, and that stands fenced already, also against those who
-   * turn both settings off: roles and databases lose what they say of them, and their statement
-   * timeouts while transactions are prepared, and subscriptions are disabled. That changes
-   * catalogs, which is undone with everything else that is only there once the server rejoins. What
-   * the program may not change is named.
-   *
-   * @param ended how many sessions were ended before
-   */
-  Retired complete(Node node, int ended) throws ServerException {
-    List<String> closed = new ArrayList<>();
-    List<String> open = new ArrayList<>();
-    for (Change change : sql.on(node, Fence::changes)) {
-      (changed(node, change) ? closed : open).add(change.words());
-    }
-    return new Retired(
-        closed.isEmpty() ? ended : ended + sql.on(node, Fence::endSessions),
-        List.copyOf(closed),
-        List.copyOf(open));
-  }
-
-  private static List<Change> changes(Connection connection) throws SQLException {
-    List<Change> changes = new ArrayList<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row = statement.executeQuery(CHANGES)) {
-      while (row.next()) {
-        changes.add(new Change(row.getString(1), row.getString(2)));
-      }
-    }
-    return changes;
-  }
-
-  private boolean changed(Node node, Change change) {
-    NodeConnections.Work<Boolean> work = connection -> changed(connection, change.statement());
-    String database = change.database();
-    try {
-      return database == null ? sql.on(node, work) : sql.in(database, node, work);
-    } catch (ServerException notThere) {
-      return false;
-    }
-  }
-
-  /**
-   * A change of the catalog, by a session that the fence does not hold. Only where one is raised:
-   * whoever slept before this might find a primary there again.
-   */
-  private static boolean changed(Connection connection, String change) throws SQLException {
-    String names = settings(connection).names();
-    if (names == null || !WaitForNobody.isIn(names)) {
-      return false;
-    }
-    connection.setAutoCommit(false);
-    try {
-      execute(connection, "set transaction read write");
-      execute(connection, "set local synchronous_commit = local");
-      execute(connection, change);
-      connection.commit();
-      return true;
-    } catch (SQLException refused) {
-      connection.rollback();
-      return false;
-    } finally {
-      connection.setAutoCommit(true);
-    }
-  }
-
-  /** How long the next try takes at most: a busy server may not come to it sooner. */
-  static Duration longer(Duration wait) {
-    return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
-  }
-
-  /**
-   * Tries a commit as a client would that insists. One that waits for standbys is ended after so
-   * long: the server says so by a warning, and by nothing else (PostgreSQL's syncrep.c,
-   * SyncRepWaitForLSN).
-   *
-   * @param level its {@code synchronous_commit}
-   */
-  static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      statement.execute("set statement_timeout = " + atMost.toMillis());
-      Tried tried = tryCommit(statement, COMMIT.replace("{level}", level));
-      statement.execute("set statement_timeout = 0");
-      return tried;
-    }
-  }
-
-  private static Tried tryCommit(Statement statement, String commit) throws SQLException {
-    try {
-      statement.execute(commit);
-      return statement.getWarnings() == null ? Tried.ACKNOWLEDGED : Tried.HELD;
-    } catch (SQLException failure) {
-      if (CANCELLED.equals(failure.getSQLState())) {
-        return Tried.UNKNOWN;
-      }
-      throw failure;
-    }
   }
 }

@@ -54,7 +54,7 @@ public final class FenceKeeper {
    */
   private record Try(Instant startedAt, boolean held) {}
 
-  private final Fence fence;
+  private final CatalogFence fence;
   private final FencedWriters fencedWriters;
   private final Senders senders;
   private final ClusterWatches watches;
@@ -86,7 +86,7 @@ public final class FenceKeeper {
       Preflight preflight,
       EventEmitter emitter,
       Time time) {
-    this.fence = new Fence(sql);
+    this.fence = new CatalogFence(sql);
     this.fencedWriters = new FencedWriters(sql);
     this.senders = senders;
     this.watches = watches;
@@ -221,8 +221,8 @@ public final class FenceKeeper {
       return node;
     }
     looks.put(node.id(), found.look());
-    if (found.tried() != Fence.Tried.UNKNOWN) {
-      tried.put(node.id(), new Try(startedAt, found.tried() == Fence.Tried.HELD));
+    if (found.tried() != CommitProbe.Tried.UNKNOWN) {
+      tried.put(node.id(), new Try(startedAt, found.tried() == CommitProbe.Tried.HELD));
     }
     if (found.writers() != null) {
       writers.put(node.id(), new Writers(found.writers(), time.nanoTime()));
@@ -230,7 +230,7 @@ public final class FenceKeeper {
     if (found.acknowledged()) {
       acknowledgedNanos.put(node.id(), time.nanoTime());
     }
-    show(cluster, node, found.tried() != Fence.Tried.UNKNOWN);
+    show(cluster, node, found.tried() != CommitProbe.Tried.UNKNOWN);
     tellOfWriters(cluster, node, found, old.by());
     if (found.unheld() && due(retiredNanos, node)) {
       complete(cluster, node);

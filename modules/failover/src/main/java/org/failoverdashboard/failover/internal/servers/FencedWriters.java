@@ -9,7 +9,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.failoverdashboard.core.domain.WaitForNobody;
 import org.failoverdashboard.core.plan.ServerException;
-import org.failoverdashboard.failover.internal.servers.Fence.Tried;
+import org.failoverdashboard.failover.internal.servers.CommitProbe.Tried;
 import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
@@ -66,16 +66,16 @@ final class FencedWriters {
              (select coalesce(string_agg(id, ' ') filter (where ended), '') from writers)
       from look
       """
-          .replace("{committed}", Fence.COMMITTED)
+          .replace("{committed}", CommitProbe.COMMITTED)
           .replace("{next}", "pg_snapshot_xmax({seen})::text::bigint")
           .replace("{may}", Fence.MAY_BE_ENDED)
           .replace("{workers}", Fence.APPLY_WORKERS)
           .replace("{clients}", Fence.CLIENTS)
           .replace("{unheld}", WaitForNobody.UNHELD)
           .replace("{own}", ServerSettings.OF_OWNERS)
-          .replace("{started}", Fence.STARTED_OPEN)
+          .replace("{started}", CatalogFence.STARTED_OPEN)
           .replace("{subscriptions}", WaitForNobody.EVERY_SUBSCRIPTION)
-          .replace("{timeouts}", Fence.TIMEOUTS)
+          .replace("{timeouts}", CatalogFence.TIMEOUTS)
           .replace("{fenced}", ServerSettings.FENCED);
 
   /**
@@ -167,9 +167,9 @@ final class FencedWriters {
   private static Tried tried(Connection connection) throws SQLException {
     String level = text(connection, "select " + ServerSettings.COMMIT);
     Tried tried = Tried.UNKNOWN;
-    Duration wait = Fence.SHORTEST_WAIT;
-    while (tried == Tried.UNKNOWN && wait.compareTo(Fence.LONGEST_WAIT) < 0) {
-      tried = Fence.tryCommit(connection, level, wait);
+    Duration wait = CommitProbe.SHORTEST_WAIT;
+    while (tried == Tried.UNKNOWN && wait.compareTo(CommitProbe.LONGEST_WAIT) < 0) {
+      tried = CommitProbe.tryCommit(connection, level, wait);
       wait = wait.multipliedBy(2);
     }
     return tried;

@@ -39,7 +39,7 @@ public final class JdbcServers implements Servers {
    * its own choice, so what is in force in it may be older than the cut, or change under the
    * questions.
    */
-  private static final String UPSTREAM =
+  static final String UPSTREAM =
       """
       coalesce((select setting from pg_file_settings
                 where name = 'primary_conninfo' and sourcefile like '%/postgresql.auto.conf'
@@ -169,7 +169,7 @@ public final class JdbcServers implements Servers {
       Time time) {
     this.sql = new NodeSql(connections, gone);
     this.receivers = new Receivers(sql, timelineSeen, time);
-    this.upstreams = new Upstreams(sql, time);
+    this.upstreams = new Upstreams(sql, receivers, time);
     this.time = time;
     this.fence = new Fence(sql);
     this.senders = senders;
@@ -193,6 +193,12 @@ public final class JdbcServers implements Servers {
     Reading reading = receivers.cut(standby, patience).ofOneThatHeld(heldBefore.apply(standby));
     Quiescence.refuseInsisting(insisting.await());
     return reading;
+  }
+
+  @Override
+  public Reading pauseReplication(Node standby, Duration timeout)
+      throws ServerException, InterruptedException {
+    return receivers.pause(standby, timeout).ofOneThatHeld(heldBefore.apply(standby));
   }
 
   @Override
@@ -313,7 +319,7 @@ public final class JdbcServers implements Servers {
   public Retired retire(Node node) throws ServerException {
     int ended = fence.raise(node);
     senders.take(node);
-    return fence.complete(node, ended);
+    return new CatalogFence(sql).complete(node, ended);
   }
 
   @Override

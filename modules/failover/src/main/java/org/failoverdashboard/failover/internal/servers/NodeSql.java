@@ -1,5 +1,6 @@
 package org.failoverdashboard.failover.internal.servers;
 
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -67,8 +68,11 @@ public final class NodeSql {
     try {
       return asking.ask();
     } catch (SQLException failure) {
-      throw new ServerException(
-          gone.test(node), node.name() + ": " + failure.getMessage(), failure);
+      String cause =
+          failure.getCause() instanceof SocketTimeoutException
+              ? "the server did not respond in time (check its disk, load and network)"
+              : failure.getMessage();
+      throw new ServerException(gone.test(node), node.name() + ": " + cause, failure);
     }
   }
 

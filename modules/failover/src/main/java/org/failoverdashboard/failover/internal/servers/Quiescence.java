@@ -107,7 +107,7 @@ final class Quiescence {
           and clock_timestamp() - backend_start > interval '300 ms') then 'back'
         else '' end\
       """
-          .formatted(Fence.NEXT, LOOSE, LOOSE);
+          .formatted(CommitProbe.NEXT, LOOSE, LOOSE);
 
   /**
    * A commit of our own that waits for the disk alone: everything before it is on the disk too, so
@@ -120,7 +120,8 @@ final class Quiescence {
           "select pg_logical_emit_message(true, 'failover-dashboard', 'quiesced')",
           "commit");
 
-  private static final String END_OF_WAL = "select pg_current_wal_flush_lsn()::text, " + Fence.NEXT;
+  private static final String END_OF_WAL =
+      "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT;
 
   /** Whoever's host stood still meanwhile, clocks and all, cannot know by itself. */
   private static final String RELEASED = "its writers were given back";
@@ -150,7 +151,7 @@ final class Quiescence {
           from pg_stat_activity where %s) else '' end
       from (select count(*) as commits from (%s) committed) since
       """
-          .formatted(Fence.CLIENTS, Fence.CLIENTS, Fence.COMMITTED);
+          .formatted(Fence.CLIENTS, Fence.CLIENTS, CommitProbe.COMMITTED);
 
   /** So long a switchover takes at most from there to the cut. */
   private static final Duration SOON = Duration.ofSeconds(10);
@@ -160,7 +161,7 @@ final class Quiescence {
    *
    * @param term of the switchover
    * @param end of its WAL
-   * @param next {@link Fence#NEXT} when that was read
+   * @param next {@link CommitProbe#NEXT} when that was read
    * @param successor the standby that holds all of it; null until one does
    */
   private record Quiet(
@@ -209,7 +210,7 @@ final class Quiescence {
             : List.of(Fence.RELOAD, END_SESSIONS);
     boolean quiet = false;
     boolean waits = !raising || !(names.isEmpty() || WaitForNobody.isIn(names));
-    Duration wait = Fence.SHORTEST_WAIT;
+    Duration wait = CommitProbe.SHORTEST_WAIT;
     long deadline = time.nanoTime() + patience.toNanos();
     while (time.nanoTime() - deadline < 0) {
       List<String> next = first;
@@ -218,11 +219,11 @@ final class Quiescence {
       first = List.of(END_SESSIONS);
       if (quiet) {
         Duration atMost = wait;
-        Fence.Tried tried =
+        CommitProbe.Tried tried =
             waits
-                ? Fence.Tried.UNKNOWN
-                : sql.on(primary, connection -> Fence.tryCommit(connection, "on", atMost));
-        boolean held = tried == Fence.Tried.HELD;
+                ? CommitProbe.Tried.UNKNOWN
+                : sql.on(primary, connection -> CommitProbe.tryCommit(connection, "on", atMost));
+        boolean held = tried == CommitProbe.Tried.HELD;
         if ((waits || held) && !loose.isEmpty()) {
           refuseInsisting(primary, loose);
           return end(primary, term, COMMIT);
@@ -230,7 +231,7 @@ final class Quiescence {
         if (waits || held) {
           return end(primary, term, held ? List.of() : COMMIT);
         }
-        wait = tried == Fence.Tried.UNKNOWN ? Fence.longer(wait) : wait;
+        wait = tried == CommitProbe.Tried.UNKNOWN ? CommitProbe.longer(wait) : wait;
       }
       time.sleep(POLL);
     }
@@ -254,7 +255,7 @@ final class Quiescence {
    */
   private void refuseInsisting(Node primary, String remedy)
       throws ServerException, InterruptedException {
-    String before = sql.on(primary, connection -> text(connection, "select " + Fence.NEXT));
+    String before = sql.on(primary, connection -> text(connection, "select " + CommitProbe.NEXT));
     long deadline = time.nanoTime() + WATCH.toNanos();
     String back = "";
     while (back.isEmpty() && time.nanoTime() - deadline < 0) {

@@ -94,12 +94,18 @@ final class Receivers {
         else 0 end\
       """;
 
+  private static final String IS_PAUSED = "select " + Recovery.STARTUP + " like '%/RecoveryPause'";
+
+  /** Time for a WAL receiver that was requested just before a pause to become visible. */
+  private static final Duration RECEIVER_START = Duration.ofMillis(100);
+
   private static final String READING = reading(StandbyTimeline.RECEIVED);
   private static final String READING_WITHOUT_FILES = reading("null");
 
   private final NodeSql sql;
   private final ToIntFunction<Node> timelineSeen;
   private final Time time;
+  private final Set<NodeId> pausedHere = ConcurrentHashMap.newKeySet();
   private final Set<NodeId> seenWritable = ConcurrentHashMap.newKeySet();
 
   /**
@@ -172,6 +178,44 @@ final class Receivers {
       seenWritable.add(standby.id());
     }
     return reading(standby, cut);
+  }
+
+  /**
+   * Pauses recovery, and waits until the pause is in effect and no WAL receiver runs. Only the
+   * startup process starts a receiver, so the standby cannot reconnect. Before PostgreSQL 14, a
+   * standby that is waiting for WAL ignores the request (xlogrecovery.c, {@code
+   * WaitForWALToBecomeAvailable}), and this method fails.
+   */
+  Reading pause(Node standby, Duration timeout) throws ServerException, InterruptedException {
+    sql.on(
+        standby,
+        connection -> {
+          if (text(connection, "select pg_is_wal_replay_paused()").equals("f")) {
+            NodeSql.execute(connection, "select pg_wal_replay_pause()");
+            pausedHere.add(standby.id());
+          }
+          return true;
+        });
+    long deadline = time.nanoTime() + timeout.toNanos();
+    while (time.nanoTime() - deadline < 0) {
+      boolean paused = sql.on(standby, connection -> text(connection, IS_PAUSED)).equals("t");
+      time.sleep(RECEIVER_START);
+      Cut found = sql.on(standby, Receivers::read);
+      if (paused && found.paused() && !found.receiving()) {
+        return reading(standby, found);
+      }
+    }
+    throw new ServerException(
+        false,
+        "%s did not pause replication within %d ms".formatted(standby.name(), timeout.toMillis()));
+  }
+
+  /** Ends a pause made by {@link #pause}. A pause made by an operator stays in effect. */
+  void resume(Node standby) throws ServerException {
+    if (pausedHere.contains(standby.id())) {
+      sql.on(standby, connection -> text(connection, "select pg_wal_replay_resume()"));
+      pausedHere.remove(standby.id());
+    }
   }
 
   private Reading reading(Node standby, Cut cut) {

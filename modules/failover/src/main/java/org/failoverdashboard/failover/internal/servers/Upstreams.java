@@ -26,6 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.failoverdashboard.regions.api.time.Time;
+import org.postgresql.util.PSQLException;
 
 /**
  * What standbys stream from, their {@code primary_conninfo}: reads it before a cut, and afterwards
@@ -45,7 +46,7 @@ final class Upstreams {
   private static final String LET_IN =
       """
       (exists (
-        select from pg_stat_activity
+        select from pg_stat_get_activity(null)
         where backend_type = 'walreceiver' and wait_event ~* '^wal(receivermain|write|sync|init)')
       or exists (
         select from pg_stat_wal_receiver where last_msg_send_time <> last_msg_receipt_time))\
@@ -133,13 +134,15 @@ final class Upstreams {
       """;
 
   private final NodeSql sql;
+  private final Receivers receivers;
   private final Time time;
 
   /** The system identifier of the server that a session is on, where a cut can be made. */
   private final Map<Connection, String> databases =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  Upstreams(NodeSql sql, Time time) {
+  Upstreams(NodeSql sql, Receivers receivers, Time time) {
+    this.receivers = receivers;
     this.sql = sql;
     this.time = time;
   }
@@ -205,6 +208,7 @@ final class Upstreams {
       throws ServerException, InterruptedException {
     String towards = towards(upstream, standby, primary);
     String slot = sql.on(standby, connection -> setUpstream(connection, towards));
+    receivers.resume(standby);
     if (!slot.isEmpty()) {
       ensureSlot(standby, slot, primary);
     }
@@ -400,7 +404,7 @@ final class Upstreams {
    * Where another file says the same it is left to that one: {@code ALTER SYSTEM} goes before it,
    * and a password that is changed there would have no effect any more (PostgreSQL manual, 19.1.2).
    */
-  void restore(Node standby, String upstream) throws ServerException {
+  private void writeBack(Node standby, String upstream) throws ServerException {
     String written =
         """
         select coalesce((
@@ -418,6 +422,23 @@ final class Upstreams {
                     "alter system reset primary_conninfo",
                     RELOAD)
                 : setUpstream(connection, upstream));
+  }
+
+  /** Reattaches a standby. Succeeds on an unwritable disk if the detach never took effect. */
+  void restore(Node standby, String upstream) throws ServerException {
+    receivers.resume(standby);
+    try {
+      writeBack(standby, upstream);
+    } catch (ServerException failed) {
+      // After a timeout, a blocked ALTER SYSTEM of the detach may still complete.
+      boolean rejected =
+          failed.getCause() instanceof PSQLException error && error.getServerErrorMessage() != null;
+      if (!rejected
+          || !upstream.equals(
+              sql.on(standby, connection -> text(connection, "select " + JdbcServers.UPSTREAM)))) {
+        throw failed;
+      }
+    }
   }
 
   /** Returns the name of the slot it streams from; empty when none. */

@@ -130,18 +130,19 @@ final class FenceIT extends OldPrimary {
       statement.execute("insert into t values (1)");
 
       Stirring found = writers.stirring(node(old), true, null);
-      while (found.tried() == Fence.Tried.UNKNOWN) {
+      while (found.tried() == CommitProbe.Tried.UNKNOWN) {
         found = writers.stirring(node(old), true, null);
       }
 
       assertThat(found.writers()).startsWith("app (");
       assertThat(found.unheld()).isTrue();
-      assertThat(found.tried()).isEqualTo(Fence.Tried.HELD);
+      assertThat(found.tried()).isEqualTo(CommitProbe.Tried.HELD);
       assertThat(insisting.isValid(5)).isFalse();
     }
     servers.unfence(node(old));
     assertThat(acknowledged("app", "insert into t values (1)")).isTrue();
-    assertThat(writers.stirring(node(old), true, null).tried()).isEqualTo(Fence.Tried.UNKNOWN);
+    assertThat(writers.stirring(node(old), true, null).tried())
+        .isEqualTo(CommitProbe.Tried.UNKNOWN);
   }
 
   /** No setting of the server holds him, and he is gone when anybody looks. */
@@ -218,7 +219,7 @@ final class FenceIT extends OldPrimary {
         """,
         "grant select on pglogical.pg_stat_activity to failover",
         "alter role failover set search_path = pglogical, pg_catalog");
-    Fence fence = new Fence(new NodeSql(connections, node -> false));
+    CatalogFence fence = new CatalogFence(new NodeSql(connections, node -> false));
     FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
     Properties name = new Properties();
     name.setProperty("ApplicationName", "pglogical apply 5:77");
@@ -261,14 +262,14 @@ final class FenceIT extends OldPrimary {
       FencedWriters writers = new FencedWriters(new NodeSql(observers, node -> false));
       Stirring open = writers.stirring(node(old), true, null);
       assertThat(acknowledged("plain", insisting)).isTrue();
-      assertThat(open.tried()).isEqualTo(Fence.Tried.ACKNOWLEDGED);
+      assertThat(open.tried()).isEqualTo(CommitProbe.Tried.ACKNOWLEDGED);
       assertThat(open.unheld()).isTrue();
 
       assertThat(returned.retire(node(old)).closed())
           .contains("ALTER ROLE ALL SET synchronous_commit = on");
       assertThat(acknowledged("plain", insisting)).isFalse();
       Stirring closed = writers.stirring(node(old), true, null);
-      assertThat(closed.tried()).isEqualTo(Fence.Tried.HELD);
+      assertThat(closed.tried()).isEqualTo(CommitProbe.Tried.HELD);
       assertThat(closed.unheld()).isFalse();
     }
   }

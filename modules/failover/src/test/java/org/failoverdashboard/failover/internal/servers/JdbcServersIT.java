@@ -584,4 +584,40 @@ final class JdbcServersIT {
     assertThat(ask(chosen, "select count(*) from pg_language where lanname = 'plpgsql'"))
         .isEqualTo("0");
   }
+
+  @Test
+  void pausesAndReattachesAStandbyThatCannotWriteItsConfiguration() throws Exception {
+    String upstream = servers.upstream(node(chosen)).connection();
+    Files.createDirectory(Path.of(ask(chosen, "show data_directory"), "postgresql.auto.conf.tmp"));
+    old.server().killHost();
+
+    assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
+        .hasMessageContaining("postgresql.auto.conf.tmp");
+    Reading paused = servers.pauseReplication(node(chosen), PATIENCE);
+    assertThat(paused.whole()).isTrue();
+    assertThat(paused.replayPaused()).isTrue();
+    assertThat(paused.receivesFrom()).isNull();
+
+    servers.restore(node(chosen), upstream);
+    assertThat(ask(chosen, "select pg_is_wal_replay_paused()")).isEqualTo("f");
+  }
+
+  @Test
+  void promotesAStandbyOnWhichTheFailedPrimaryLeftCatalogsLocked() throws Exception {
+    servers.upstream(node(chosen));
+    try (Connection holder = old.server().connect("postgres");
+        Connection standby = chosen.server().connect("postgres")) {
+      String locks = "select count(*) from pg_locks where mode = 'AccessExclusiveLock'";
+      NodeSql.text(standby, locks);
+      holder.setAutoCommit(false);
+      NodeSql.execute(holder, "lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
+      while (!NodeSql.text(standby, locks).equals("2")) {
+        time.sleep(Duration.ofMillis(10));
+      }
+      old.server().killHost();
+    }
+
+    assertThat(servers.cut(node(chosen), PATIENCE).whole()).isTrue();
+    assertThat(servers.promote(node(chosen), PATIENCE).timeline()).isEqualTo(2);
+  }
 }

@@ -197,7 +197,7 @@ final class SlotsIT {
   }
 
   private void turnBehindTo(LabNode upstream) throws Exception {
-    Upstreams upstreams = new Upstreams(sql, time);
+    Upstreams upstreams = new Upstreams(sql, new Receivers(sql, _ -> 1, time), time);
     upstreams.follow(
         node(behind), upstreams.upstream(node(behind)).connection(), node(upstream), 0, PATIENCE);
     awaitAnswer(behind, "select sender_port::text from pg_stat_wal_receiver", port(upstream));
@@ -218,7 +218,7 @@ final class SlotsIT {
 
   @Test
   void aStandbyStreamsWithoutItsSlotWhereTheNewPrimaryHasNoRoomForIt() throws Exception {
-    Upstreams upstreams = new Upstreams(sql, time);
+    Upstreams upstreams = new Upstreams(sql, new Receivers(sql, _ -> 1, time), time);
     String upstream = upstreams.upstream(node(behind)).connection();
     new Receivers(sql, node -> 1, time).cut(node(behind), PATIENCE);
     execute(chosen, "select pg_promote()");
@@ -239,7 +239,7 @@ final class SlotsIT {
   void ofTwoStandbysWithOneSlotTheSecondStreamsWithoutIt() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
-    Upstreams upstreams = new Upstreams(sql, time);
+    Upstreams upstreams = new Upstreams(sql, new Receivers(sql, _ -> 1, time), time);
     String upstream = upstreams.upstream(node(behind)).connection();
     new Receivers(sql, node -> 1, time).cut(node(behind), PATIENCE);
     execute(behind, "alter system set primary_slot_name = '" + slot(chosen) + "'");

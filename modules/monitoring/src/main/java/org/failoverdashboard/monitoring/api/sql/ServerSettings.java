@@ -78,13 +78,19 @@ public final class ServerSettings {
   public static final String READ_ONLY =
       ofServer("default_transaction_read_only", "setting::bool", "false");
 
-  /** {@code synchronous_commit}, by the same, as the server itself names its levels. */
-  public static final String COMMIT =
-      ofServer(
-          "synchronous_commit",
-          "case when setting in ('true', 'yes', '1') then 'on'"
-              + " when setting in ('false', 'no', '0') then 'off' else lower(setting) end",
-          "'on'");
+  private static final String COMMIT_LEVEL =
+      "case when setting in ('true', 'yes', '1') then 'on'"
+          + " when setting in ('false', 'no', '0') then 'off' else lower(setting) end";
+
+  /** The normalized {@code synchronous_commit} from the command line or the configuration files. */
+  public static final String COMMIT = ofServer("synchronous_commit", COMMIT_LEVEL, "'on'");
+
+  /** {@link #READ_ONLY} for a session whose override hides the command line. Takes no locks. */
+  public static final String READ_ONLY_IN_FILES =
+      inFiles("default_transaction_read_only", "setting::bool", "false");
+
+  /** {@link #COMMIT} for a session whose override hides the command line. Takes no locks. */
+  public static final String COMMIT_IN_FILES = inFiles("synchronous_commit", COMMIT_LEVEL, "'on'");
 
   /** By the first superuser others sign in as well: it is the only one that every server has. */
   private static final String OURS_ALONE =
@@ -146,13 +152,11 @@ public final class ServerSettings {
 
   private ServerSettings() {}
 
+  /** Reads no shared catalog, because a failed primary can leave those locked on its standbys. */
   private static String overridden(String name) {
     return """
-    exists (select from pg_db_role_setting
-            where setrole in (0, (select oid from pg_roles where rolname = session_user))
-              and setdatabase in
-                (0, (select oid from pg_database where datname = current_database()))
-              and array_to_string(setconfig, ' ') ~ '%s=')\
+    exists (select from pg_show_all_settings()
+            where name = '%s' and source in ('global', 'database', 'user', 'database user'))\
     """
         .formatted(name);
   }
@@ -172,16 +176,17 @@ public final class ServerSettings {
     return synchronousStandbyNames.startsWith(FENCE);
   }
 
-  /** Of the files' the last one counts. */
   private static String ofServer(String name, String value, String unset) {
+    return "coalesce((select %s from (%s) started where name = '%s'), %s)"
+        .formatted(value, OF_COMMAND_LINE, name, inFiles(name, value, unset));
+  }
+
+  /** The last entry in the configuration files takes precedence. */
+  private static String inFiles(String name, String value, String unset) {
     return """
-    coalesce((select {value} from ({commandLine}) started where name = '{name}'),
-             (select {value} from pg_file_settings where name = '{name}'
-              order by seqno desc limit 1), {unset})\
+    coalesce((select %s from pg_show_all_file_settings() where name = '%s'
+              order by seqno desc limit 1), %s)\
     """
-        .replace("{commandLine}", OF_COMMAND_LINE)
-        .replace("{value}", value)
-        .replace("{name}", name)
-        .replace("{unset}", unset);
+        .formatted(value, name, unset);
   }
 }

@@ -1,0 +1,138 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import static org.failoverdashboard.failover.internal.servers.NodeSql.execute;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import org.failoverdashboard.core.domain.WaitForNobody;
+import org.failoverdashboard.core.plan.ServerException;
+import org.failoverdashboard.core.plan.Servers.Retired;
+import org.failoverdashboard.monitoring.api.sql.NodeConnections;
+import org.failoverdashboard.monitoring.api.sql.ServerSettings;
+import org.failoverdashboard.regions.api.inventory.Node;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes the role, database and subscription settings that bypass the {@link Fence} of a replaced
+ * primary. Only a rejoin reverts these catalog changes.
+ */
+final class CatalogFence {
+  /** What the command that started the server keeps open, whatever {@code ALTER SYSTEM} says. */
+  static final String STARTED_OPEN =
+      "select name from (%s) started where setting in ('off', 'local')"
+          .formatted(ServerSettings.OF_COMMAND_LINE);
+
+  /**
+   * Whose timeout would end the wait of {@code COMMIT PREPARED} with success: that waits within its
+   * statement (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
+   */
+  static final String TIMEOUTS =
+      """
+      select format('ALTER %s SET statement_timeout = 0 /* was %s */',
+               case when setrole = 0 and setdatabase <> 0 then 'DATABASE ' || quote_ident(datname)
+                 else 'ROLE ' || coalesce(quote_ident(rolname), 'ALL')
+                   || coalesce(' IN DATABASE ' || quote_ident(datname), '') end,
+               own) as remedy
+      from pg_db_role_setting cross join unnest(setconfig) own
+        left join pg_roles on pg_roles.oid = setrole
+        left join pg_database on pg_database.oid = setdatabase
+      where exists (select from pg_prepared_xacts)
+        and own ~ '^statement_timeout=[^0]'\
+      """;
+
+  /** What has to be changed there so that the fence holds everybody. */
+  private static final String CHANGES =
+      """
+      select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
+      union all select null, 'ALTER ROLE ALL SET ' || name || ' = on' from (%s) started
+      union all select datname, remedy from (%s) subscriptions
+      union all select null, remedy from (%s) timeouts
+      """
+          .formatted(
+              ServerSettings.OF_OWNERS, STARTED_OPEN, WaitForNobody.EVERY_SUBSCRIPTION, TIMEOUTS);
+
+  /**
+   * @param database in which it has to be made; null for any
+   */
+  private record Change(@Nullable String database, String statement) {
+    String words() {
+      return database == null ? statement : statement + " in database " + database;
+    }
+  }
+
+  private final NodeSql sql;
+
+  CatalogFence(NodeSql sql) {
+    this.sql = sql;
+  }
+
+  /**
+   * Fences a server whose history is over, and that stands fenced already, also against those who
+   * turn both settings off: roles and databases lose what they say of them, and their statement
+   * timeouts while transactions are prepared, and subscriptions are disabled. That changes
+   * catalogs, which is undone with everything else that is only there once the server rejoins. What
+   * the program may not change is named.
+   *
+   * @param ended how many sessions were ended before
+   */
+  Retired complete(Node node, int ended) throws ServerException {
+    List<String> closed = new ArrayList<>();
+    List<String> open = new ArrayList<>();
+    for (Change change : sql.on(node, CatalogFence::changes)) {
+      (changed(node, change) ? closed : open).add(change.words());
+    }
+    return new Retired(
+        closed.isEmpty() ? ended : ended + sql.on(node, Fence::endSessions),
+        List.copyOf(closed),
+        List.copyOf(open));
+  }
+
+  private static List<Change> changes(Connection connection) throws SQLException {
+    List<Change> changes = new ArrayList<>();
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(CHANGES)) {
+      while (row.next()) {
+        changes.add(new Change(row.getString(1), row.getString(2)));
+      }
+    }
+    return changes;
+  }
+
+  private boolean changed(Node node, Change change) {
+    NodeConnections.Work<Boolean> work = connection -> changed(connection, change.statement());
+    String database = change.database();
+    try {
+      return database == null ? sql.on(node, work) : sql.in(database, node, work);
+    } catch (ServerException notThere) {
+      return false;
+    }
+  }
+
+  /**
+   * A change of the catalog, by a session that the fence does not hold. Only where one is raised:
+   * whoever slept before this might find a primary there again.
+   */
+  private static boolean changed(Connection connection, String change) throws SQLException {
+    String names = Fence.settings(connection).names();
+    if (names == null || !WaitForNobody.isIn(names)) {
+      return false;
+    }
+    connection.setAutoCommit(false);
+    try {
+      execute(connection, "set transaction read write");
+      execute(connection, "set local synchronous_commit = local");
+      execute(connection, change);
+      connection.commit();
+      return true;
+    } catch (SQLException refused) {
+      connection.rollback();
+      return false;
+    } finally {
+      connection.setAutoCommit(true);
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package org.failoverdashboard.failover.internal.servers;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+
+/** Tests whether a fenced or quiesced server still acknowledges commits. */
+final class CommitProbe {
+  /** One more than the latest transaction that wrote and has ended. */
+  static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
+
+  /**
+   * Those that were committed since {@code {next}} was {@link #NEXT}. Whoever waits for standbys is
+   * none of them: it is in progress until it is answered, or ended (PostgreSQL's xact.c, {@code
+   * CommitTransaction}).
+   */
+  static final String COMMITTED =
+      """
+      select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
+      where pg_xact_status(id::text::xid8) = 'committed'\
+      """
+          .formatted(NEXT, NEXT);
+
+  /** Enough for a commit to come to its wait, on a server that does little else. */
+  static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
+
+  static final Duration LONGEST_WAIT = Duration.ofMillis(500);
+
+  private static final String COMMIT =
+      """
+      do $$ begin
+        perform set_config('synchronous_commit', '{level}', true),
+          set_config('client_min_messages', 'warning', true),
+          pg_logical_emit_message(true, 'failover-dashboard', 'waits');
+        commit;
+      end $$\
+      """;
+
+  /** query_canceled. */
+  private static final String CANCELLED = "57014";
+
+  /** What came of a commit that insists. */
+  enum Tried {
+    /** It was not acknowledged. */
+    HELD,
+    ACKNOWLEDGED,
+    /** It did not come so far. */
+    UNKNOWN
+  }
+
+  private CommitProbe() {}
+
+  /** How long the next try takes at most: a busy server may not come to it sooner. */
+  static Duration longer(Duration wait) {
+    return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
+  }
+
+  /**
+   * Tries a commit as a client would that insists. One that waits for standbys is ended after so
+   * long: the server says so by a warning, and by nothing else (PostgreSQL's syncrep.c,
+   * SyncRepWaitForLSN).
+   *
+   * @param level its {@code synchronous_commit}
+   */
+  static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("set statement_timeout = " + atMost.toMillis());
+      Tried tried = tryCommit(statement, COMMIT.replace("{level}", level));
+      statement.execute("set statement_timeout = 0");
+      return tried;
+    }
+  }
+
+  private static Tried tryCommit(Statement statement, String commit) throws SQLException {
+    try {
+      statement.execute(commit);
+      return statement.getWarnings() == null ? Tried.ACKNOWLEDGED : Tried.HELD;
+    } catch (SQLException failure) {
+      if (CANCELLED.equals(failure.getSQLState())) {
+        return Tried.UNKNOWN;
+      }
+      throw failure;
+    }
+  }
+}
