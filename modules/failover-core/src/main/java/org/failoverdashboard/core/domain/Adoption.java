@@ -16,14 +16,12 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a node may be published as the primary because a person says so: it has to take writes.
- * Whose rows count is for that person, and what is on one side only is told before.
+ * Decides on a user's request to adopt a writable node as the primary, and reports which data would be lost.
  */
 public final class Adoption {
   /**
-   * Of the guards of a switchover those that are not about the published primary. A failover that
-   * runs is waited for, and gives way where whoever it promoted is gone.
-   */
+ * The switchover guards that apply. A running failover is awaited instead, and yields if its candidate is gone.
+ */
   private static final Set<String> GUARDS =
       Set.of("paused", "not-leading", "control-database-down");
 
@@ -59,10 +57,8 @@ public final class Adoption {
   }
 
   /**
-   * One that this program left without writers gets them back when it is named the primary: the
-   * published one, or an old one where none is published. Whoever replaced it would be followed
-   * when it returns, since its timeline is the later one, and must not be watched any more.
-   */
+ * Whether the target is a fenced node that adoption may unfence: the published primary, or any node if there is no primary.
+ */
   private static boolean isFenced(ClusterObservations seen, NodeObservations target) {
     NodeId published = seen.cluster().primary();
     boolean wanted =
@@ -74,7 +70,7 @@ public final class Adoption {
 
   private static String whyNot(@Nullable NodeObservations target) {
     if (target == null) {
-      return "this observer does not watch that node";
+      return "this instance does not monitor that node";
     }
     String name = target.node().name();
     return target
@@ -84,20 +80,21 @@ public final class Adoption {
             target
                 .failure()
                 .map(failed -> name + " " + failed.kind().words())
-                .orElse(name + " was not asked yet"));
+                .orElse(name + " has not been probed yet"));
   }
 
   private static String whyNoWrites(ServerState state) {
     if (state.inRecovery()) {
-      return "is a standby: order a switchover or a failover to it";
+      return "is a standby: request a switchover or a failover to it";
     }
     return WaitForNobody.isIn(state.synchronousStandbyNames())
-        ? "is fenced: lift that on its host, and order again"
-        : "is read-only by its own settings: switch default_transaction_read_only off there, and"
-            + " order again";
+        ? "is fenced: unfence it on its host and try again"
+        : "is configured as read-only: turn default_transaction_read_only off and try again";
   }
 
-  /** What only the others have, as far as it is known: the published primary, and who writes. */
+  /**
+ * Describes the data that exists only on the published primary or on other writable nodes.
+ */
   private static String onOneSideOnly(ClusterObservations seen, NodeObservations target) {
     return seen.nodes().stream()
         .filter(other -> !other.node().id().equals(target.node().id()))
@@ -113,29 +110,31 @@ public final class Adoption {
     String name = other.node().name();
     String fenced =
         other.takesWrites()
-            ? name + " takes writes too and is fenced: "
+            ? name + " also accepts writes and will be fenced: "
             : other.current().isEmpty() ? name + " has to stay stopped: " : "";
     return fenced
         + other
             .lineage()
             .flatMap(theirs -> target.lineage().flatMap(theirs::partsFrom))
             .map(fork ->
-                "rows that %s wrote after %s on timeline %d are on it alone"
+                "rows that %s wrote after %s on timeline %d exist only on that node"
                     .formatted(name, fork.at(), fork.timeline()))
             .orElseGet(() ->
                 other.lineage().isPresent() && target.lineage().isPresent()
-                    ? "nothing that %s was seen to hold is missing".formatted(name)
-                    : "which rows only %s has is not known".formatted(name));
+                    ? "no known data of %s is missing".formatted(name)
+                    : "it is unknown which rows exist only on %s".formatted(name));
   }
 
-  /** Of the published primary's rows. */
+  /**
+ * Estimates the loss relative to the published primary.
+ */
   private static @Nullable Loss loss(ClusterObservations seen, NodeObservations target) {
     return seen.primary()
         .filter(primary -> !primary.node().id().equals(target.node().id()))
         .flatMap(NodeObservations::lastKnown)
         .map(ServerState::position)
         .flatMap(last -> seen.fork(target).map(fork -> last.bytesAheadOf(fork.at())))
-        .<Loss>map(bytes -> new Loss.AtRisk(bytes, "the published primary has rows of its own"))
+        .<Loss>map(bytes -> new Loss.AtRisk(bytes, "some rows exist only on the published primary"))
         .orElse(null);
   }
 

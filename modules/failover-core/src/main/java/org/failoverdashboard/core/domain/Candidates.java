@@ -22,17 +22,16 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/** Who may be promoted, and in which order. */
+/**
+ * Ranks the standbys for promotion and selects the best eligible one.
+ */
 public final class Candidates {
   private Candidates() {}
 
   /**
-   * Every standby: first those that may be promoted, the best first, then the barred ones. Best is
-   * the one with most WAL, then one that nothing keeps in recovery, then a synchronous one, then
-   * whom the owner would rather have: {@link #preference}.
-   *
-   * @param readings what is known of where the standbys stand; a standby without one is barred
-   */
+ * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery delays, synchronous status and {@link #preference}.
+ * @param readings the known positions; a standby without one is ineligible
+ */
   public static List<Candidate> of(Electorate electorate, Collection<Reading> readings) {
     Map<NodeId, Reading> byNode =
         readings.stream().collect(Collectors.toMap(read -> read.node().id(), Function.identity()));
@@ -44,12 +43,11 @@ public final class Candidates {
   }
 
   /**
-   * Who is promoted, from positions read after every reachable receiver was cut.
-   *
-   * @param electorate the cluster as it stood when the primary was last seen
-   * @param readings of the standbys that were cut
-   * @param gone nodes that cannot be promoted any more, though where they stood was read
-   */
+ * Selects the standby to promote from the final positions.
+ * @param electorate the cluster when the primary was last seen
+ * @param readings the positions of the detached standbys
+ * @param gone nodes that were read but can no longer be promoted
+ */
   public static Choice choose(
       Electorate electorate, Collection<Reading> readings, Set<NodeId> gone) {
     List<Candidate> candidates =
@@ -67,7 +65,9 @@ public final class Candidates {
         .orElseGet(() -> new Choice.Promote(best.node(), loss));
   }
 
-  /** Why none of them may be promoted, a sentence. */
+  /**
+ * Explains why no standby is eligible.
+ */
   public static String whyNone(List<Candidate> candidates) {
     if (candidates.isEmpty()) {
       return "the cluster has no standby";
@@ -103,7 +103,7 @@ public final class Candidates {
       return closed(node);
     }
     if (reading == null) {
-      return "does not answer as a standby of this cluster";
+      return "is not available as a standby of this cluster";
     }
     if (reading.replayPaused()) {
       return "has its replay paused";
@@ -115,13 +115,12 @@ public final class Candidates {
       return "is on timeline %d, the primary was on %d"
           .formatted(reading.timeline(), electorate.timeline());
     }
-    return named(electorate, node) ? null : "is not the one that was ordered";
+    return named(electorate, node) ? null : "is not the requested target";
   }
 
   /**
-   * A closed region keeps the primary that has not left it yet, and takes whom somebody names:
-   * there may be no other left.
-   */
+ * A node in a closed region is eligible if the primary is still in that region, or if it is the requested target.
+ */
   private static boolean isWanted(Electorate electorate, Node node) {
     Order order = electorate.order();
     boolean ordered = order != null && node.id().equals(order.target());
@@ -133,12 +132,16 @@ public final class Candidates {
             .isPresent();
   }
 
-  /** Of a failover: a switchover takes nobody there, whoever is named. */
+  /**
+ * Applies to failovers only. A switchover never targets a closed region.
+ */
   static String closed(Node node) {
-    return "stands in " + node.region() + ", which is closed: name it, or bring the region home";
+    return "is in " + node.region() + ", which is closed: select it as the target, or fail back to the region";
   }
 
-  /** What is missing where one was not read as a whole. */
+  /**
+ * Explains why a standby's position is not final or complete.
+ */
   static String whyNotWhole(Reading reading) {
     String heldUp = reading.heldUpBy() == null ? "" : ", and " + reading.heldUpBy();
     if (reading.receivesFrom() != null) {
@@ -146,9 +149,9 @@ public final class Candidates {
     }
     return switch (reading.extent()) {
       case WHOLE -> "was read";
-      case REPLAYING -> "still replays its own WAL, at %s%s".formatted(reading.position(), heldUp);
+      case REPLAYING -> "is still replaying its local WAL, at %s%s".formatted(reading.position(), heldUp);
       case LESS_THAN_BEFORE ->
-          "holds WAL up to %s, and once held more".formatted(reading.position());
+          "holds WAL up to %s, but previously held more".formatted(reading.position());
     };
   }
 
@@ -179,11 +182,9 @@ public final class Candidates {
   }
 
   /**
-   * Why the first of them goes before the next one, a sentence; null where there are no two that
-   * may be promoted.
-   *
-   * @param candidates as {@link #of} orders them
-   */
+ * Explains why the first candidate ranks above the second; null if fewer than two are eligible.
+ * @param candidates as sorted by {@link #of}
+ */
   public static @Nullable String whyFirst(List<Candidate> candidates, Policy policy) {
     List<Candidate> able = candidates.stream().filter(Candidate::eligible).limit(2).toList();
     if (able.size() < 2) {
@@ -216,18 +217,20 @@ public final class Candidates {
       return same + ", and the policy prefers " + first.node().region() + ".";
     }
     return first.node().priority() == next.node().priority()
-        ? same + ", and nothing says which is preferred: set region_order, or priorities."
+        ? same + ", and no preference is configured: set region_order or node priorities."
         : same + ", and has the higher priority.";
   }
 
-  /** To have it fetch what it lacks first would keep clients from writing for longer. */
+  /**
+ * Describes the later failback. Letting the preferred standby catch up first would extend the outage.
+ */
   private static String wayHome(Candidate first, Candidate preferred, Policy policy) {
     if (regionRank(policy, preferred.node()) >= regionRank(policy, first.node())) {
       return "";
     }
     return DailyHours.of(policy.home())
-        .map(hours -> "; it goes there between %s and %s UTC".formatted(hours.from(), hours.to()))
-        .orElse("; set home to hours of the day to have it go there");
+        .map(hours -> "; failback is scheduled between %s and %s UTC".formatted(hours.from(), hours.to()))
+        .orElse("; set the policy field home to a daily time window to fail back automatically");
   }
 
   private static int regionRank(Policy policy, Node node) {
@@ -235,16 +238,17 @@ public final class Candidates {
     return rank < 0 ? Integer.MAX_VALUE : rank;
   }
 
-  /** Who becomes the primary, decided on positions that can no longer change. */
+  /**
+ * The result of the selection, based on final WAL positions.
+ */
   public sealed interface Choice {
     /** Promote this standby. */
     record Promote(Node node, Loss loss) implements Choice {}
 
     /**
-     * Promote nobody.
-     *
-     * @param rule which rule forbids it: {@code no-candidate} or {@code loss-not-allowed}
-     */
+ * No standby may be promoted.
+ * @param rule the ID of the rule that forbids it
+ */
     record Refuse(String rule, String reason, List<Candidate> candidates) implements Choice {
       public Refuse {
         candidates = List.copyOf(candidates);

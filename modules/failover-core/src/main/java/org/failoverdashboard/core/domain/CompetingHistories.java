@@ -11,12 +11,8 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Lineage;
 
 /**
- * Competing histories: a standby that has followed a timeline which the published primary never was
- * on, or one of the same number that parted from the primary's. Somebody was promoted there, and
- * may have acknowledged rows that no other node holds.
- *
- * <p>A standby on an earlier timeline competes with nobody: that history was left behind when the
- * published primary was promoted. It cannot be promoted, and does not keep others from it.
+ * Detects standbys whose timeline has diverged from the published primary's. Such a timeline comes from another promotion and may hold acknowledged rows that exist nowhere else.
+ * <p>A standby on an earlier timeline cannot be promoted, but does not block other candidates.
  */
 public final class CompetingHistories {
   static final String COMPETING = "competing-histories";
@@ -24,16 +20,17 @@ public final class CompetingHistories {
   private CompetingHistories() {}
 
   /**
-   * The refusal to choose among histories by the numbers of their timelines; empty when there is
-   * one only, or an operator chose.
-   */
+ * Returns a refusal if timeline IDs conflict and no operator has chosen a history.
+ */
   public static Optional<Refusal> competing(Electorate electorate, Collection<Reading> readings) {
     return chosen(electorate) || readings.stream().noneMatch(reading -> ahead(electorate, reading))
         ? Optional.empty()
         : Optional.of(new Refusal(COMPETING, timelines(electorate, readings)));
   }
 
-  /** Whether histories compete, by all that is known of their ancestry. */
+  /**
+ * Also uses the timeline history files to detect divergence.
+ */
   static Optional<Refusal> competing(
       Electorate electorate, Collection<Reading> readings, ClusterObservations seen) {
     List<Reading> competing =
@@ -73,7 +70,7 @@ public final class CompetingHistories {
             Collectors.joining(
                 ", ",
                 electorate.oldPrimaryName() + " was on timeline " + electorate.timeline() + ", ",
-                ": an operator has to choose whose rows count"));
+                ": an operator must choose which history to keep"));
   }
 
   private static String forks(
@@ -84,10 +81,10 @@ public final class CompetingHistories {
                 + reading.node().name()
                 + fork(seen, reading)
                     .map(fork ->
-                        " parts from %s on timeline %d at %s"
+                        " diverges from %s on timeline %d at %s"
                             .formatted(electorate.oldPrimaryName(), fork.timeline(), fork.at()))
                     .orElse(
-                        ": where it parts from %s is not known"
+                        ": the point of divergence from %s is unknown"
                             .formatted(electorate.oldPrimaryName())))
         .collect(Collectors.joining());
   }

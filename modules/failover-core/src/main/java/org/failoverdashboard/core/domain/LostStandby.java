@@ -20,39 +20,43 @@ import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A standby that answers and gets nothing of what the published primary writes: it was away while
- * that one was promoted, streams from an old primary, was cut and left so, or has lost the standby
- * that fed it.
- *
- * @param primary the published one, which takes writes
+ * A reachable standby that may have to be repointed to the published primary. It may have missed a failover, been left detached, or lost its upstream in a cascade.
+ * @param primary the published primary, which accepts writes
  */
 public record LostStandby(
     ClusterObservations cluster, NodeObservations standby, NodeObservations primary) {
   private static final Set<Meaning> GONE =
       EnumSet.of(Meaning.DEAD_AT_ONCE, Meaning.DEAD_AFTER_SILENCE);
 
-  /** A host that is merely restarted is back by then: people want their cascades. */
+  /**
+ * Time for an upstream host to reboot, so that intended cascades are preserved.
+ */
   private static final Duration RESTARTED = Duration.ofMinutes(1);
 
-  /** While commits wait for more standbys than stream, only a server is given its time. */
+  /**
+ * The shorter wait that applies while commits lack synchronous standbys.
+ */
   private static final Duration AWAITED = Duration.ofSeconds(4);
 
-  /** Whoever people work on is left out; all are while nobody published takes writes. */
+  /**
+ * Returns the standbys that receive no WAL from a writable primary, except those in maintenance.
+ */
   public static List<LostStandby> in(ClusterObservations seen) {
     return standbys(seen).stream().filter(LostStandby::lost).toList();
   }
 
   /**
-   * Those that get all of it by way of another standby. People may want that; or they follow one
-   * that was the primary, and were away when it was replaced. The same are left out.
-   */
+ * Returns the standbys that stream through another standby, by design or after a missed failover.
+ */
   public static List<LostStandby> cascades(ClusterObservations seen) {
     return standbys(seen).stream()
         .filter(node -> node.isOfItsDatabase() && node.follows() && node.feeder().isPresent())
         .toList();
   }
 
-  /** Those that stream from the published primary itself. The same are left out. */
+  /**
+ * Returns the standbys that stream directly from the published primary.
+ */
   public static List<LostStandby> direct(ClusterObservations seen) {
     return standbys(seen).stream()
         .filter(node -> node.isOfItsDatabase() && node.follows() && node.isFedByPrimary())
@@ -70,7 +74,9 @@ public record LostStandby(
         .toList();
   }
 
-  /** A cascade goes on to the new timeline together with its feeder. */
+  /**
+ * A cascading standby changes timeline together with its upstream.
+ */
   private boolean lost() {
     return isOfItsDatabase() && !follows() && feeder().isEmpty();
   }
@@ -91,7 +97,9 @@ public record LostStandby(
             || cluster.sends(primary, standby));
   }
 
-  /** The standby that it streams from; empty where that is none. */
+  /**
+ * Returns its upstream standby, if any.
+ */
   public Optional<Node> feeder() {
     return feeder(cluster, standby);
   }
@@ -133,12 +141,9 @@ public record LostStandby(
   }
 
   /**
-   * Whether it will not find the primary by itself. One whose feeder is lost gets nothing, confirms
-   * nothing, and bears no witness. Where no timeline was left behind, and it names nobody else who
-   * is lost or was the primary, something else keeps it, as a password or a network.
-   *
-   * @param upstream its {@code primary_conninfo}, which is not empty
-   */
+ * Whether it needs repointing: it is on an old timeline, or its upstream is down or a former primary. Repointing does not fix password or network problems.
+ * @param upstream its non-empty {@code primary_conninfo}
+ */
   public boolean isMisled(ConnectionString upstream, long nowNanos) {
     boolean leftBehind = state().timeline() < timeline(primary);
     if (isCascade(upstream)) {
@@ -152,20 +157,23 @@ public record LostStandby(
   }
 
   /**
-   * Whether it names another standby that streams: then it is about to connect there, unless that
-   * one refuses it, or lacks the WAL that it needs.
-   */
+ * Whether its configured upstream is another streaming standby.
+ */
   public boolean isCascade(ConnectionString upstream) {
     return named(upstream).anyMatch(LostStandby::relays);
   }
 
-  /** Before that it connects to nobody. */
+  /**
+ * A standby connects only after it has replayed its local WAL.
+ */
   private boolean hasReplayedItsOwn() {
     Recovery recovery = state().recovery();
     return recovery == null || recovery.complete();
   }
 
-  /** One that is gone is known also by an address that the inventory writes in another way. */
+  /**
+ * Also identifies a failed upstream whose address is spelled differently in the inventory.
+ */
   private Stream<NodeObservations> named(ConnectionString upstream) {
     List<HostPort> named = upstream.addresses();
     boolean unchanged =
@@ -189,21 +197,17 @@ public record LostStandby(
   }
 
   /**
-   * Why it must not be pointed to the primary; empty where it holds nothing that the primary lacks.
-   *
-   * <p>PostgreSQL itself refuses a timeline that was left before a standby's position
-   * (xlogrecovery.c, {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}). It knows
-   * timelines by their numbers, though: two of one number it would mix.
-   *
-   * @param ambiguous timelines whose number two promotions gave to two histories
-   */
+ * Returns why repointing is unsafe, if it is.
+ * <p>PostgreSQL rejects a timeline that forked before the standby's position (xlogrecovery.c, {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}), but cannot distinguish two timelines with the same ID.
+ * @param ambiguous timeline IDs that two promotions have used
+ */
   public Optional<String> obstacle(Set<Integer> ambiguous) {
     int own = state().timeline();
     String leader = primary.node().name();
     Lineage.Fork fork = cluster.fork(standby).orElse(null);
     if (fork != null) {
       return Optional.of(
-          "its history parts from that of %s on timeline %d at %s"
+          "its history diverges from that of %s on timeline %d at %s"
               .formatted(leader, fork.timeline(), fork.at()));
     }
     if (own > timeline(primary)) {
@@ -215,18 +219,16 @@ public record LostStandby(
     boolean unknown = standby.lineage().isEmpty() || primary.lineage().isEmpty();
     return unknown && own > 1 && own == timeline(primary)
         ? Optional.of(
-            "whether its timeline %d is the one of %s cannot be read: pg_wal/%08X.history has to be"
+            "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
                     .formatted(own, leader, own)
-                + " on both, and GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint,"
-                + " boolean) allows the program to read it")
+                + " on both nodes, and reading it requires GRANT EXECUTE ON FUNCTION"
++ " pg_read_file(text, bigint, bigint, boolean)")
         : Optional.empty();
   }
 
   /**
-   * Whether it went on in a history that ended with the old primary: that one came back first and
-   * fed it, or it had more than whoever was promoted. Where somebody was promoted, or may have
-   * been, whose rows count is for people.
-   */
+ * Whether it continued on the former primary's timeline past the fork. Divergence caused by another promotion is left to an operator.
+ */
   public boolean isAstray(Set<Integer> ambiguous) {
     int own = state().timeline();
     return own < timeline(primary)
@@ -235,12 +237,9 @@ public record LostStandby(
   }
 
   /**
-   * Whether nothing is lost that was acknowledged when its data are replaced. One that may not be
-   * promoted, was away or was passed over may have had more than the new primary; while the old one
-   * is gone, nobody else holds that.
-   *
-   * @param whole timelines that were left with all that was acknowledged on them
-   */
+ * Whether its data can be replaced without destroying the only copy of an acknowledged commit.
+ * @param whole the timelines that ended without data loss
+ */
   public boolean isSpare(Set<Integer> whole) {
     return whole.contains(state().timeline())
         || cluster.others().stream()
@@ -248,7 +247,9 @@ public record LostStandby(
             .anyMatch(this::isHeldByOldPrimary);
   }
 
-  /** Another standby is no proof: it may be made anew in the same moment. */
+  /**
+ * Another standby does not count, because it may be rebuilt at the same time.
+ */
   private boolean isHeldByOldPrimary(ServerState other) {
     return !other.inRecovery()
         && other.systemIdentifier().equals(state().systemIdentifier())

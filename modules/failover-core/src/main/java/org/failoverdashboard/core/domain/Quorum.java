@@ -16,18 +16,15 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Whether whoever leads has as many standbys left as its commits wait for. Each answer is empty
- * where it has, else a clause that says what they would do.
+ * Checks whether a current or future primary has enough synchronous standbys. Each method returns a clause that describes the shortfall, or nothing.
  */
 public final class Quorum {
   private Quorum() {}
 
   /**
-   * Why no write would be confirmed once that decision is carried out; empty also where nobody
-   * leads then.
-   *
-   * @param supposed the cluster without all that is gone then
-   */
+ * Explains why commits would block after the decision is executed.
+ * @param supposed the cluster without the nodes that are assumed lost
+ */
   public static Optional<String> whyWritesWait(Snapshot supposed, Decision decision) {
     return switch (supposed.diagnosis().kind()) {
       case COMMITS_STALLED -> Optional.of(supposed.diagnosis().evidence());
@@ -60,11 +57,9 @@ public final class Quorum {
   }
 
   /**
-   * Why the commits of a standby would wait, were it promoted.
-   *
-   * @param others that are there then; one in maintenance is not turned towards the new primary,
-   *     and one that replays late or not at all turns as late
-   */
+ * Explains why commits would block if this standby were promoted.
+ * @param others the remaining standbys; those in maintenance or with delayed or paused replay do not count
+ */
   public static Optional<String> whyPromotedWaits(
       Snapshot snapshot, NodeId promoted, Collection<Node> others) {
     return lacking(
@@ -83,9 +78,8 @@ public final class Quorum {
   }
 
   /**
-   * Why the commits of the published primary wait. Only those that stream from itself confirm
-   * anything to it (PostgreSQL manual, 26.2.7 "Cascading Replication").
-   */
+ * Explains why commits block on the published primary. Only direct standbys count (PostgreSQL manual, 26.2.7 "Cascading Replication").
+ */
   public static Optional<String> whyPrimaryWaits(Snapshot snapshot, NodeId primary) {
     ClusterObservations seen = snapshot.observations();
     return lacking(

@@ -14,12 +14,10 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a standby cluster follows, by its Patroni's dynamic configuration (its documentation,
- * "Standby cluster"), and the changes that make a cluster one or none. Null takes away.
- *
- * @param host one, or several with commas between them; null where none is set
- * @param port as many
- * @param slot that keeps WAL for it; null where there is none
+ * The {@code standby_cluster} section of a Patroni dynamic configuration, with the patches that change it. A null in a patch removes the key.
+ * @param host comma-separated hosts; null if unset
+ * @param port the matching ports
+ * @param slot the replication slot; null if unset
  */
 public record StandbyConfig(@Nullable String host, @Nullable String port, @Nullable String slot) {
   private static final String KEY = "standby_cluster";
@@ -39,14 +37,15 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
   }
 
   /**
-   * That server, whether it takes writes or not: with a slot Patroni has a standby leader follow
-   * only who does ({@code build_recovery_params} in its {@code patroni/postgresql/config.py}).
-   */
+ * Follows the server even if it is read-only. With a slot, Patroni would require a writable server ({@code build_recovery_params} in {@code patroni/postgresql/config.py}).
+ */
   public static StandbyConfig following(HostPort server) {
     return new StandbyConfig(server.host(), String.valueOf(server.port()), null);
   }
 
-  /** The way round: by the slot that this one had, any of these. */
+  /**
+ * Returns the configuration for the reverse direction, with the same slot name.
+ */
   public StandbyConfig turned(List<Node> nodes) {
     return new StandbyConfig(
         each(nodes, HostPort::host), each(nodes, at -> String.valueOf(at.port())), slot);
@@ -56,15 +55,16 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return nodes.stream().map(Node::replicationAddress).map(part).collect(joining(","));
   }
 
-  /** Has a standby cluster follow it. */
+  /**
+ * Returns the patch that repoints a standby cluster.
+ */
   public Map<String, @Nullable Object> redirection() {
     return Map.of(KEY, members());
   }
 
   /**
-   * Makes a main cluster a standby cluster. A null that takes nothing away would stay ({@code
-   * patch_config} in Patroni's {@code patroni/utils.py}).
-   */
+ * Returns the patch that demotes a primary cluster. Nulls are omitted because Patroni would store them ({@code patch_config} in {@code patroni/utils.py}).
+ */
   public Map<String, @Nullable Object> demotion() {
     Map<String, @Nullable Object> set = members();
     set.values().removeIf(Objects::isNull);
@@ -79,7 +79,9 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return said;
   }
 
-  /** Makes the standby cluster the main one, which keeps WAL for who follows it by that slot. */
+  /**
+ * Returns the patch that promotes a standby cluster and creates the slot.
+ */
   public Map<String, @Nullable Object> promotion() {
     Map<String, @Nullable Object> said = new HashMap<>(mainCluster());
     if (slot != null) {
@@ -88,14 +90,18 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return said;
   }
 
-  /** Makes a cluster the main one; nothing changes where it is. */
+  /**
+ * Returns the idempotent patch that makes a cluster the primary cluster.
+ */
   public static Map<String, @Nullable Object> mainCluster() {
     Map<String, @Nullable Object> said = new HashMap<>();
     said.put(KEY, null);
     return said;
   }
 
-  /** Takes the slot from a cluster that nobody follows by it any more: it would keep all WAL. */
+  /**
+ * Returns the patch that drops the unused slot, which would retain WAL indefinitely.
+ */
   public Optional<Map<String, @Nullable Object>> release(Map<String, Object> config) {
     if (slot == null || !(config.get(SLOTS) instanceof Map<?, ?> all && all.containsKey(slot))) {
       return Optional.empty();

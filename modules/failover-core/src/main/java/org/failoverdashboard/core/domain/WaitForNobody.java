@@ -9,19 +9,15 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of {@code synchronous_standby_names} that no standby ever fits, so that no commit is
- * acknowledged. It carries, inside of the name, the values whose place it takes: whoever finds it
- * can put them back, without any record.
- *
- * <p>Neither role nor session can have its own way about that setting. Whom it does not hold is
- * whoever waits for nobody by his own {@code synchronous_commit} (PostgreSQL manual, 19.5.1); those
- * are read-only, unless they turn that off as well, by a setting ({@link #UNHELD}) or in a session
- * ({@link #LOOSE}).
+ * Builds and parses the {@code synchronous_standby_names} value that fences a server. No standby matches it, so no commit is acknowledged. The value embeds the previous settings, so they can be restored without other records.
+ * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off both {@code synchronous_commit} and read-only mode, through settings ({@link #UNHELD}) or in a session ({@link #LOOSE}).
  */
 public final class WaitForNobody {
   private static final String MARK = "failover-dashboard: nobody, ";
 
-  /** A fence has term 0, and earlier ones the word {@code fenced}. */
+  /**
+ * A fence uses term 0. Earlier releases wrote {@code fenced}.
+ */
   private static final Pattern FORM =
       Pattern.compile(
           Pattern.quote(MARK)
@@ -29,10 +25,8 @@ public final class WaitForNobody {
           Pattern.DOTALL);
 
   /**
-   * Whose sessions are acknowledged whatever the server says, a row each: their {@code setrole} and
-   * {@code setdatabase}, 0 for any; {@code owner} of the setting, and the {@code remedy}. While
-   * there is one a switchover may lose what he writes.
-   */
+ * Selects the roles and databases whose settings bypass the fence: {@code setrole} and {@code setdatabase} (0 for any), {@code owner} and {@code remedy}. A switchover may lose their writes.
+ */
   public static final String UNHELD =
       """
       select greatest(w.setrole, r.setrole) as setrole,
@@ -47,9 +41,8 @@ public final class WaitForNobody {
           .replace("{own}", ServerSettings.OF_OWNERS);
 
   /**
-   * Whose commits wait for nobody, a row each, with the columns of {@link #UNHELD}. A session of
-   * theirs that sets itself read-write is acknowledged on a fenced server too.
-   */
+ * Selects the roles and databases with asynchronous commits, with the columns of {@link #UNHELD}. Their sessions bypass the fence by switching to read-write.
+ */
   public static final String LOOSE =
       """
       select setrole, setdatabase, owner,
@@ -59,11 +52,8 @@ public final class WaitForNobody {
           .formatted(ServerSettings.OF_OWNERS);
 
   /**
-   * Subscriptions that take in rows, a row each: {@code datname}, {@code subname}, and the {@code
-   * remedy}. Their workers are neither read-only nor do they wait for anybody, and what they
-   * confirm is never sent again (PostgreSQL's worker.c, get_flush_position, and the manual, CREATE
-   * SUBSCRIPTION, {@code synchronous_commit}).
-   */
+ * Selects the enabled subscriptions: {@code datname}, {@code subname} and {@code remedy}. Their workers bypass the fence, and confirmed rows are never sent again (PostgreSQL's worker.c, get_flush_position).
+ */
   private static final String SUBSCRIPTIONS =
       """
       select d.datname, s.subname,
@@ -73,12 +63,8 @@ public final class WaitForNobody {
       """;
 
   /**
-   * Subscriptions, with those of the extensions pglogical and spock, which are no objects of
-   * PostgreSQL's: from another database only their workers are seen, by names that end with the
-   * numbers of database and subscription. They wait for their own disk at most (pglogical_worker.c,
-   * {@code pglogical_worker_register}, and pglogical_apply.c, {@code pglogical_apply_main}; spock's
-   * are alike).
-   */
+ * Also selects pglogical and spock subscriptions. From another database they are visible only through their worker names, which end with the database and subscription IDs (pglogical_worker.c, {@code pglogical_worker_register}).
+ */
   public static final String EVERY_SUBSCRIPTION =
       SUBSCRIPTIONS
           + """
@@ -96,21 +82,17 @@ public final class WaitForNobody {
   private WaitForNobody() {}
 
   /**
-   * A value for that term of a switchover.
-   *
-   * @param stored what {@code postgresql.auto.conf} says; null when it says nothing. If it is one
-   *     of these, what that took the place of is carried on
-   */
+ * Builds the value for a switchover.
+ * @param stored the value in {@code postgresql.auto.conf}, or null; if it is a fence, its embedded settings are preserved
+ */
   public static String insteadOf(@Nullable String stored, long term) {
     return insteadOf(stored, null, OptionalLong.of(term));
   }
 
   /**
-   * A value for a switchover, or without a term for a fence. That gets term 0, which no switchover
-   * has: releases that know no other marks take it for one of these, and put back what was there.
-   *
-   * @param commit what {@code synchronous_commit} was there, if it is replaced as well
-   */
+ * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so that earlier releases can remove it.
+ * @param commit the previous {@code synchronous_commit}, if that is replaced too
+ */
   public static String insteadOf(
       @Nullable String stored, @Nullable String commit, OptionalLong term) {
     String before = stored == null ? "" : stored;
@@ -126,44 +108,55 @@ public final class WaitForNobody {
     return "\"" + name.replace("\"", "\"\"") + "\"";
   }
 
-  /** Whether a value is one of these. */
+  /**
+ * Whether the value is a fencing value.
+ */
   public static boolean isIn(String names) {
     return form(names).matches();
   }
 
-  /** Whether a value is one of these, of that term. */
+  /**
+ * Whether the value belongs to the switchover of that term.
+ */
   public static boolean isOf(String names, long term) {
     OptionalLong its = termOf(names);
     return its.isPresent() && its.getAsLong() == term;
   }
 
-  /** Whether a switchover has taken the writers of a primary, and not given them back. */
+  /**
+ * Whether the server is quiesced for a switchover.
+ */
   static boolean quiesces(ServerState state) {
     return !state.inRecovery()
         && state.readOnly()
         && termOf(state.synchronousStandbyNames()).isPresent();
   }
 
-  /** Whether a switchover or a failover has taken the writers of a primary. */
+  /**
+ * Whether the server is fenced or quiesced.
+ */
   public static boolean fences(ServerState state) {
     return !state.inRecovery() && state.readOnly() && isIn(state.synchronousStandbyNames());
   }
 
-  /** Of which term of a switchover it is; empty where it is a fence's, or none of these. */
+  /**
+ * Returns the switchover term in the value, if any.
+ */
   public static OptionalLong termOf(String names) {
     String term = part(names, 1);
     return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
   }
 
-  /** The value whose place it took; null when there was none. */
+  /**
+ * Returns the embedded previous value, or null.
+ */
   public static @Nullable String replaced(String names) {
     return part(names, 3);
   }
 
   /**
-   * For whom commits wait once the server takes writes: an old primary that was made a standby by
-   * hand has its fence still, which a promotion lifts.
-   */
+ * Returns the value that applies after unfencing. A manually rejoined primary keeps its fence until it is promoted.
+ */
   public static String liftedFrom(String names) {
     return isIn(names) ? Objects.requireNonNullElse(replaced(names), "") : names;
   }

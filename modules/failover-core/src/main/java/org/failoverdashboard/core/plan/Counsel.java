@@ -5,34 +5,33 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Veto;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** What a failover that is under way needs to know of the cluster's supervision. */
+/**
+ * Gives a running failover access to the current monitoring and leadership state.
+ */
 public interface Counsel {
   /**
-   * Why nobody may be promoted any more, although the failover has begun; answered from memory.
-   *
-   * @param electorate of the failover; an order may lift what else would stand in the way
-   */
+ * Returns the veto that now forbids the promotion, if any. Performs no I/O.
+ * @param electorate includes the overrides of a manual request
+ */
   Optional<Veto> objection(Electorate electorate);
 
-  /** Whether this observer leads: nobody else can act then. Answered from memory. */
+  /**
+ * Whether this instance is the leader. Performs no I/O.
+ */
   boolean leading();
 
   /**
-   * Whether a node that was to become the primary is dead: by proof as strong as the one the
-   * failover began with, the votes of as many observers and no witness who still streams from it.
-   * May take seconds.
-   */
+ * Whether the promotion candidate is proven dead, by the same standard of votes and witnesses as the former primary. May take seconds.
+ */
   boolean dead(Node promoted) throws InterruptedException;
 
   /**
-   * That node takes writes now. Returns at once; a look at it is begun, so that what its commits
-   * wait for is most likely known should it die before anybody else looks.
-   */
+ * Reports that the node accepts writes. Starts a probe in the background, so that its synchronous settings are known if it fails soon.
+ */
   void leads(Node promoted);
 
   /**
-   * That standby streams from the promoted node now: it can bear witness if that one dies before
-   * anybody looks again.
-   */
+ * Reports that the standby streams from the promoted node and can act as its witness.
+ */
   void streams(Node standby, Node promoted);
 }

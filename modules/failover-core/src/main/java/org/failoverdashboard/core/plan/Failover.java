@@ -18,33 +18,28 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one failover, from its claim or from wherever an earlier leader left it: cut, read,
- * choose, promote, prove, publish, follow; and beside all of it, fence the old primary.
- *
- * <p>Invariants: every effect on a server comes after its intent was recorded under the lease, a
- * moment before. Nobody is promoted but a standby that was cut and read after the claim. A second
- * node is promoted in the same term only with proof that the first can acknowledge nothing: it is
- * dead, or was fenced while it was still in recovery, and holds nothing that the second lacks.
- * Giving up restores every upstream and lifts the fence; once a promotion was intended that is done
- * only where the servers show that it never came, and never will.
+ * Executes or resumes one failover: detaches the standbys, promotes the best one, verifies a write, publishes it and repoints the others. The former primary is fenced in parallel. {@link FailoverState} defines the sequence.
+ * <p>Invariants: each change to a server follows an intent that was just recorded under the lease. Only a standby that was detached and read after the claim is promoted. A second node is promoted in the same term only if the first is dead, or was fenced while in recovery and holds nothing that the second lacks. After an intent to promote, a rollback requires evidence that the promotion did not and will not happen.
  */
 public final class Failover {
-  /** The rule that ends one where another program decides. */
+  /**
+ * The rule ID for a failover that ends because another tool manages the cluster.
+ */
   public static final String MANAGED = "managed-elsewhere";
 
-  /** The rule that ends one whose old primary serves again. */
+  /**
+ * The rule ID for a failover that ends because the former primary has returned.
+ */
   public static final String PRIMARY_BACK = "primary-back";
 
   /**
-   * How long one that was told to leave recovery is waited for while others could. It takes
-   * milliseconds where nothing holds it up.
-   */
+ * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
+ */
   private static final Duration SOON = Duration.ofSeconds(4);
 
   /**
-   * A promotion asks the archive for some six files, one after the other, and whoever begins anew
-   * asks for all of them: so long one goes on that others would be no quicker than.
-   */
+ * A promotion requests about six files from the archive in sequence. Within this time, starting over with another slow candidate would not be faster.
+ */
   private static final Duration ALL_FILES = Duration.ofSeconds(12);
 
   private final Claim claim;
@@ -86,20 +81,17 @@ public final class Failover {
   }
 
   /**
-   * Asks what those stream from that may be cut: nothing is done to them, so no claim is needed for
-   * it.
-   */
+ * Queries the upstream of each standby. This changes nothing and needs no claim.
+ */
   public static Together.Pending<Servers.Upstream> ask(
       Electorate electorate, Servers servers, Together together) {
     return together.begin(FailoverStandbys.cuttable(electorate).toList(), servers::upstream);
   }
 
   /**
-   * Begins one that was just claimed, unless another program was started on the standbys since
-   * anybody looked: it may just restart the primary.
-   *
-   * @param upstreams what the standbys stream from, asked while the claim was recorded
-   */
+ * Starts a newly claimed failover, unless another failover manager has appeared on the standbys.
+ * @param upstreams queried while the claim was recorded
+ */
   public FailoverEnd begin(Together.Pending<Servers.Upstream> upstreams)
       throws InterruptedException {
     standbys.usePrefetched(upstreams);
@@ -112,10 +104,12 @@ public final class Failover {
             .orElse(null);
     return manager == null
         ? carryOn(Progress.NONE)
-        : leave(null, MANAGED, manager + " runs on the standbys, and decides");
+        : leave(null, MANAGED, manager + " is running on the standbys and manages failover");
   }
 
-  /** What an earlier leader left, or nothing, taken over. */
+  /**
+ * Loads the progress of a previous attempt.
+ */
   void takeOver(Progress progress) {
     standbys.resumeFrom(progress);
     if (progress.fencing()) {
@@ -123,16 +117,16 @@ public final class Failover {
     }
   }
 
-  /** Goes on from what is recorded until it ends one way or another. */
+  /**
+ * Resumes from the recorded progress.
+ */
   public FailoverEnd carryOn(Progress progress) throws InterruptedException {
     return carryOn(progress, true);
   }
 
   /**
-   * Goes on although nothing seen now proves that the primary is dead: the standbys that an earlier
-   * leader cut cannot bear witness. Somebody is promoted only where the cut itself proves that the
-   * primary can acknowledge nothing; otherwise all is given back, and the standbys are asked anew.
-   */
+ * Resumes without current proof that the primary is dead, because detached standbys cannot act as witnesses. Promotes only if the detach itself stops the primary's commits, and rolls back otherwise.
+ */
   public FailoverEnd carryOnUnproved(Progress progress) throws InterruptedException {
     return carryOn(progress, false);
   }
@@ -150,7 +144,9 @@ public final class Failover {
     }
   }
 
-  /** Gives up what an earlier leader began: nobody was promoted, and nobody shall be. */
+  /**
+ * Rolls back a previous attempt that promoted no node.
+ */
   public FailoverEnd giveUp(Progress progress, String rule, String reason)
       throws InterruptedException {
     takeOver(progress);
@@ -162,12 +158,8 @@ public final class Failover {
   }
 
   /**
-   * Gives up what an earlier leader began, since somebody else promoted a node meanwhile. The old
-   * primary stays as it is, without writers, and the rules say who is the primary now. That does
-   * not wait for a standby that is away: whoever lost the primary is pointed to it later.
-   *
-   * @param rule which rule says so
-   */
+ * Abandons a previous attempt because a node was promoted externally. The former primary stays fenced. Unavailable standbys are repointed later.
+ */
   public FailoverEnd giveWay(Progress progress, String rule, String reason)
       throws InterruptedException {
     takeOver(progress);
@@ -180,11 +172,8 @@ public final class Failover {
   }
 
   /**
-   * Has whoever an earlier leader meant to promote stay a standby, since the old primary takes
-   * writes again. It may have been told to leave recovery, and would not stream then (PostgreSQL's
-   * xlogrecovery.c, {@code WaitForWALToBecomeAvailable}): until it does it is fenced, and the rest
-   * is left to the next try.
-   */
+ * Keeps the candidate of a previous attempt a standby, because the former primary accepts writes again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
+ */
   public FailoverEnd holdBack(Progress progress, Node chosen) throws InterruptedException {
     takeOver(progress);
     try {
@@ -193,14 +182,17 @@ public final class Failover {
       }
       return new FailoverEnd.Suspended(
           chosen.name()
-              + " was to be promoted, and may be until it streams again: if it does not soon, see its"
-              + " log, and build it anew where the WAL that it needs is gone");
+              + " may still have a pending promotion until it streams again. If it does"
++ " not stream soon, check its log, and rebuild it if the required WAL is"
++ " gone");
     } catch (LedgerException lost) {
       return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
-  /** Gives up as well to promote that one, which streams again and may still be fenced for it. */
+  /**
+ * Unfences a former candidate that streams again, then rolls back.
+ */
   public FailoverEnd giveUp(Progress progress, Node heldBack, String rule, String reason)
       throws InterruptedException {
     try {
@@ -212,15 +204,14 @@ public final class Failover {
   }
 
   /**
-   * Ends it as it stands: others decide by now who the primary is, and nothing is given back.
-   *
-   * @param cut who might still be promoted by it, and is kept from taking writes; null where nobody
-   */
+ * Abandons the failover without a rollback, because another manager has taken over.
+ * @param cut a candidate with a possibly pending promotion, which is fenced first; null if there is none
+ */
   public FailoverEnd leave(@Nullable Node cut, String rule, String reason)
       throws InterruptedException {
     try {
       if (cut != null && !isFenced(cut)) {
-        return new FailoverEnd.Suspended(cut.name() + " was to be promoted, and may have been");
+        return new FailoverEnd.Suspended(cut.name() + " was selected for promotion and may have been promoted");
       }
       return recordAbandoned(rule, reason);
     } catch (LedgerException lost) {
@@ -237,14 +228,14 @@ public final class Failover {
       case Candidates.Choice.Refuse refuse ->
           new FailoverEnd.Suspended(
               refuse.reason()
-                  + "; whoever was promoted is gone: start it again, or have an order to adopt name"
-                  + " the primary");
+                  + "; the promoted node is unavailable: restart it, or adopt another"
++ " node as the primary");
       case Candidates.Choice.Promote promote
           when !proved && promote.loss().whyUnstopped().isPresent() ->
           abandon(
               "proof-lost",
-              "nothing seen now proves that the primary is dead: its standbys get their upstream"
-                  + " back, to bear witness");
+              "there is no longer proof that the primary is dead; its standbys are"
++ " reattached so that they can check it");
       case Candidates.Choice.Promote promote -> promote(promote.node(), promote.loss());
     };
   }
@@ -271,7 +262,7 @@ public final class Failover {
   private void tellFenced(Loss loss) {
     List<String> exempt = electorate().waited().waitingForNobody();
     if (!loss.isAtRisk() && exempt.isEmpty()) {
-      report.fenced("cut from its synchronous standbys, it can acknowledge nothing that waits");
+      report.fenced("its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
       return;
     }
     String unheld =
@@ -282,18 +273,17 @@ public final class Failover {
   }
 
   /**
-   * An earlier leader intended to promote that one: it alone may be promoted, unless it is dead.
-   */
+ * Completes a recorded promotion. No other node may be promoted unless this one fails.
+ */
   private FailoverEnd finishPromotionOf(Node chosen) throws LedgerException, InterruptedException {
     oldPrimary.tryToFence();
     return finish(chosen, null);
   }
 
   /**
-   * From the intent to promote that one on there is no way back while this observer leads.
-   *
-   * @param loss null where an earlier leader judged it
-   */
+ * Records the intent to promote, and completes the failover. This attempt cannot roll back afterwards.
+ * @param loss null if a previous attempt assessed it
+ */
   FailoverEnd finish(Node chosen, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
     List<Node> others = standbys.followersOf(chosen);
@@ -303,7 +293,7 @@ public final class Failover {
         Map.of(Step.PROMOTE, List.of(chosen), Step.REPOINT, others, Step.PROVE, List.of(chosen)));
     state = state.after(Trigger.PROMOTE);
     if (oldPrimary.isTried()) {
-      // Whatever starts it again may be quicker than a promotion that has much to replay.
+      // The former primary may restart before a promotion with a long replay ends.
       oldPrimary.watchFor(limit.plus(patience.prove()));
     }
     Together.Pending<Node> following = together.begin(others, node -> follow(node, chosen));
@@ -328,7 +318,7 @@ public final class Failover {
       return counsel.dead(chosen)
           ? next(chosen)
           : new FailoverEnd.Suspended(
-              "%s; should %s be gone, it may have been promoted: start it again, or keep it stopped, promote another one by hand, and have an order to adopt name that"
+              "%s; %s may have been promoted. If it is down, restart it, or keep it stopped, promote another node manually and adopt that node"
                   .formatted(failed.reason(), chosen.name()));
     } finally {
       // No repoint task may outlive this attempt: the supervisor may resume the failover at once.
@@ -339,30 +329,29 @@ public final class Failover {
     return new FailoverEnd.Completed(chosen);
   }
 
-  /** Here, or before this observer carried the failover on: it was proved dead then. */
+  /**
+ * Whether the former primary returned during or before this attempt.
+ */
   private boolean isOldPrimaryBack() {
     boolean wasDead = electorate().order() == null && !electorate().mayLive();
     return oldPrimary.cameBack() || (wasDead && oldPrimary.isFenced());
   }
 
   /**
-   * Whoever was to be promoted may be held up for ever, and the old primary is back: it serves
-   * again. The next try sees that, and has the other one stay a standby ({@link #holdBack}).
-   */
+ * Unfences the returned primary, because the candidate may be stuck indefinitely. The next attempt calls {@link #holdBack}.
+ */
   private FailoverEnd openOldPrimary(String late) throws LedgerException, InterruptedException {
     oldPrimary.leave();
     List<Node> fenced = oldPrimary.toLift();
     mandate.intend(Map.of(Step.LIFT, fenced));
     together.begin(fenced, node -> mandate.take(Step.LIFT, node, () -> lift(node))).await();
     return new FailoverEnd.Suspended(
-        late + "; " + electorate().oldPrimaryName() + " is back instead");
+        late + "; " + electorate().oldPrimaryName() + " has returned and remains the primary");
   }
 
   /**
-   * The one that was to be promoted is held up in recovery. Meanwhile the others could stream from
-   * it what they lacked. If one of them may take its place, that is promoted instead; otherwise the
-   * first is waited for again.
-   */
+ * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise waits again. The others may have streamed missing WAL from it in the meantime.
+ */
   private FailoverEnd passOver(Node late, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
     detachAll();
@@ -377,12 +366,9 @@ public final class Failover {
   }
 
   /**
-   * Only one that holds as much, or all that was acknowledged; and one that is held up itself only
-   * where it cannot get much worse.
-   *
-   * @param late where the one stands that is held up; null when it did not tell: it may have left
-   *     recovery by now
-   */
+ * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself qualifies only after {@link #ALL_FILES}.
+ * @param late the stuck candidate's position; null if unknown, in which case it may have left recovery
+ */
   private boolean mayReplace(Candidates.Choice.Promote next, @Nullable Reading late) {
     Reading reading = standbys.position(next.node());
     if (late == null || reading == null) {
@@ -394,7 +380,9 @@ public final class Failover {
     return free && (!next.loss().isAtRisk() || holdsAsMuch);
   }
 
-  /** Whether it can take no writes, now and when it leaves recovery. */
+  /**
+ * Fences the node, and returns whether the fence took effect before it left recovery.
+ */
   private boolean isFenced(Node late) throws LedgerException, InterruptedException {
     mandate.intend(Map.of(Step.FENCE, List.of(late)));
     try {
@@ -436,18 +424,16 @@ public final class Failover {
   }
 
   /**
-   * A quiesced primary that died in its switchover comes back without taking writes: that stays on
-   * record, so that it is released then.
-   */
+ * A switchover stays open, so that its quiesced primary is released when it returns.
+ */
   private FailoverEnd abandon(String rule, String reason)
       throws LedgerException, InterruptedException {
     return claim.target() == null ? giveBack(rule, reason) : new FailoverEnd.Suspended(reason);
   }
 
   /**
-   * Gives every standby that was cut its upstream back, and ends it. Once the primary serves again
-   * that waits for nobody: whoever lost it is pointed to it later, as after {@link #giveWay}.
-   */
+ * Reattaches the standbys, unfences the former primary and ends the failover. If the primary is back, unavailable standbys are left to be repointed later.
+ */
   FailoverEnd giveBack(String rule, String reason) throws LedgerException, InterruptedException {
     state = state.after(Trigger.ROLL_BACK);
     oldPrimary.leave();
@@ -465,12 +451,14 @@ public final class Failover {
           reason + "; not every standby could be reattached" + standbys.errors(Step.RESTORE));
     }
     if (lifted < fenced.size()) {
-      return new FailoverEnd.Suspended("the old primary may be fenced, and it does not answer");
+      return new FailoverEnd.Suspended("the former primary may be fenced and could not be unfenced");
     }
     return recordAbandoned(rule, reason);
   }
 
-  /** Gives those their upstream back without a new record, while nobody else can act. */
+  /**
+ * Reattaches standbys without recording a new intent, while this instance is the leader.
+ */
   void restoreUnrecorded(Collection<Node> cut) throws InterruptedException {
     together.begin(cut, node -> leads() ? standbys.restore(node) : node).await();
   }
@@ -501,7 +489,9 @@ public final class Failover {
     return standbys;
   }
 
-  /** Whether nobody else can act on the cluster. */
+  /**
+ * Whether this instance is the leader.
+ */
   boolean leads() {
     return counsel.leading();
   }

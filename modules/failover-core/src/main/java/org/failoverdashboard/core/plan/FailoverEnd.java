@@ -3,23 +3,25 @@ package org.failoverdashboard.core.plan;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/** How carrying out a failover ended. */
+/**
+ * The result of one attempt to execute a failover.
+ */
 public sealed interface FailoverEnd {
-  /** There is a new primary, published. */
+  /**
+ * The new primary is published.
+ */
   record Completed(Node primary) implements FailoverEnd {}
 
   /**
-   * Nobody was promoted, and every standby has its upstream back.
-   *
-   * @param rule which rule forbade it
-   */
+ * The failover ended without a promotion.
+ * @param rule the ID of the rule that ended it
+ */
   record Abandoned(String rule, String reason) implements FailoverEnd {}
 
   /**
-   * It stands where it stands, until an observer that leads carries it on.
-   *
-   * @param undoing why it is being undone; null when it is not
-   */
+ * The failover stays open until the leader instance resumes it.
+ * @param undoing the reason for a rollback in progress; otherwise null
+ */
   record Suspended(String reason, @Nullable String undoing) implements FailoverEnd {
     public Suspended(String reason) {
       this(reason, null);

@@ -42,7 +42,9 @@ final class FailoverStandbys {
   private final Set<NodeId> mayBeCut = new HashSet<>();
   private final Map<NodeStep, String> errors = new ConcurrentHashMap<>();
 
-  /** The system identifiers of those that this observer itself has asked. */
+  /**
+ * The system identifiers read during this attempt.
+ */
   private final Map<NodeId, String> databases = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
@@ -194,7 +196,7 @@ final class FailoverStandbys {
   String errors(Step step) {
     return electorate().standbys().stream()
         .flatMap(node -> Stream.ofNullable(errors.get(new NodeStep(step, node.id()))))
-        .map(error -> "; cannot change primary_conninfo: " + error)
+        .map(error -> "; failed on standby " + error)
         .collect(Collectors.joining());
   }
 
@@ -208,15 +210,16 @@ final class FailoverStandbys {
         .collect(Collectors.joining());
   }
 
-  /** Whom nobody works on: one that is in maintenance may not answer, and is left alone. */
+  /**
+ * Returns the standbys that are not in maintenance.
+ */
   static Stream<Node> cuttable(Electorate electorate) {
     return electorate.standbys().stream().filter(node -> !node.maintenance());
   }
 
   /**
-   * Records that every standby that answers is about to be cut, and what it streams from; returns
-   * them. Nothing is done to them yet, and nothing ever to a server of another cluster.
-   */
+ * Records the upstream of each reachable standby with the intent to detach it, and returns those standbys.
+ */
   Collection<Node> intendCut() throws LedgerException, InterruptedException {
     List<Node> standbys = cuttable(electorate()).filter(node -> !gone.contains(node.id())).toList();
     Together.Pending<Servers.Upstream> answers =
@@ -243,7 +246,9 @@ final class FailoverStandbys {
     return now.keySet();
   }
 
-  /** Of one that is cut already: by a failover, maybe, whose records were lost. */
+  /**
+ * Recovers the upstream of a standby that is already detached, for example by a failover whose record was lost.
+ */
   private String upstreamBefore(Node standby) throws LedgerException {
     String before = ledger.lastUpstream(standby);
     return electorate()
@@ -254,18 +259,22 @@ final class FailoverStandbys {
         .orElse(before);
   }
 
-  /** Whether its address serves another cluster by now, as after an upgrade to new servers. */
+  /**
+ * Whether the node's address now serves a different cluster.
+ */
   private boolean isStranger(Node node) {
     String database = databases.get(node.id());
     return database != null && !electorate().mayBeCopied(database);
   }
 
   private String whyLeftAlone(Node stranger) {
-    return "%s holds another database than %s, and is left alone: correct its address"
+    return "%s has a different system identifier than %s and was skipped: correct its address"
         .formatted(stranger.name(), electorate().oldPrimaryName());
   }
 
-  /** Takes a step on a standby that an earlier leader may have cut: another may be there since. */
+  /**
+ * Runs a step after verifying the system identifier, and remembers its error.
+ */
   private <T> T take(Step step, Node node, Mandate.Effect<T> effect)
       throws ServerException, InterruptedException {
     try {
@@ -279,11 +288,13 @@ final class FailoverStandbys {
     }
   }
 
-  /** Why that one is not among those that {@link #intendCut} found, as far as it tells by now. */
+  /**
+ * Queries a standby that {@link #intendCut} skipped, and returns the reason.
+ */
   String whyNotCut(Node standby) {
     try {
       requireCopy(standby);
-      return standby.name() + " did not answer";
+      return standby.name() + " did not respond";
     } catch (ServerException why) {
       return why.reason();
     }
@@ -297,13 +308,17 @@ final class FailoverStandbys {
     return node;
   }
 
-  /** Begins to cut those; where they stand then is kept. */
+  /**
+ * Starts detaching the standbys, and stores their final positions.
+ */
   Together.Pending<Reading> beginCut(Collection<Node> standbys) {
     standbys.forEach(node -> mayBeCut.add(node.id()));
     return together.begin(standbys, node -> take(Step.CUT, node, () -> cut(node)));
   }
 
-  /** Cuts one alone, and returns where it stands for good. */
+  /**
+ * Detaches one standby and returns its final position.
+ */
   Reading cutNow(Node standby) throws ServerException, InterruptedException {
     mayBeCut.add(standby.id());
     return mandate.take(Step.CUT, standby, () -> cut(standby));
@@ -324,7 +339,9 @@ final class FailoverStandbys {
     return reading;
   }
 
-  /** What it would confirm to one that was promoted and is gone is not known. */
+  /**
+ * A standby that still streams from a failed candidate may confirm its commits.
+ */
   private boolean streamsFrom(Reading standby, NodeId sender) {
     return electorate()
         .cluster()
@@ -339,7 +356,9 @@ final class FailoverStandbys {
         .toList();
   }
 
-  /** How many have their upstream back. */
+  /**
+ * Returns the number of standbys that were reattached.
+ */
   int restore(List<Node> cut) throws InterruptedException {
     return together
         .begin(cut, node -> take(Step.RESTORE, node, () -> restore(node)))
@@ -353,9 +372,8 @@ final class FailoverStandbys {
   }
 
   /**
-   * Two that are promoted from the same timeline both call theirs the next: whoever followed the
-   * first would not notice that the second's is another, and mix the two. It stays cut.
-   */
+ * Two promotions from one timeline produce the same timeline ID. A standby that followed the first would mix both histories, so it stays detached.
+ */
   List<Node> followersOf(Node chosen) {
     boolean knowsTheGone = followersOfTheGone.contains(chosen.id());
     return electorate().standbys().stream()

@@ -6,12 +6,8 @@ import org.failoverdashboard.core.domain.Losses;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * The proof that the new primary takes writes.
- *
- * <p>Where its commits wait for a synchronous standby and none can be there yet, as in a cluster of
- * two, they would wait for ever. Then the write is proved durable on the new primary alone, that is
- * told, and the failover goes on: only a published primary gets its old one back as the standby
- * that is waited for.
+ * Verifies that the new primary accepts writes.
+ * <p>If no synchronous standby can be available yet, as in a two-node cluster, the write is verified locally and the failover continues. The former primary can rejoin as that standby only after the new primary is published.
  */
 final class FirstWrite {
   private final Claim claim;
@@ -38,9 +34,9 @@ final class FirstWrite {
   }
 
   /**
-   * @param followers that may stream from it soon
-   * @throws ServerException when it does not even write to its own disk
-   */
+ * @param followers the standbys that are expected to stream soon
+ * @throws ServerException if even a local write fails
+ */
   void prove(Node primary, Collection<Node> followers)
       throws ServerException, LedgerException, InterruptedException {
     if (acknowledged(primary, followers)) {
@@ -57,7 +53,9 @@ final class FirstWrite {
     }
   }
 
-  /** Once more, now that standbys stream; returns whether its writes are acknowledged. */
+  /**
+ * Repeats the check after the standbys stream, and returns whether commits are acknowledged.
+ */
   boolean proveAgain(Node primary, Collection<Node> streaming)
       throws LedgerException, InterruptedException {
     if (awaitsStandby && acknowledged(primary, streaming)) {

@@ -1,13 +1,19 @@
 package org.failoverdashboard.core.plan;
 
-/** The control database did not take a record; without it nothing may be done. */
+/**
+ * Thrown when a failover record cannot be written to the control database. The step must not run.
+ */
 public final class LedgerException extends Exception {
   private static final long serialVersionUID = 1;
 
   public enum Kind {
-    /** Another observer holds the lease or ended the failover: it carries on, we stop. */
+    /**
+ * Another instance holds the lease or has ended the failover.
+ */
     NOT_LEADING,
-    /** The control database does not answer. */
+    /**
+ * The control database is unavailable.
+ */
     UNAVAILABLE
   }
 
@@ -30,7 +36,9 @@ public final class LedgerException extends Exception {
     return kind;
   }
 
-  /** A sentence for people. */
+  /**
+ * Returns the message for users.
+ */
   public String reason() {
     return reason;
   }

@@ -14,11 +14,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The right to take the steps of one failover, step by step.
- *
- * <p>Invariant: an effect is taken only while its intent, recorded under the lease with the claim's
- * token, is younger than the patience for it. Whoever was paused in between records it again, which
- * fails when another observer leads by now.
+ * Authorizes each step of a failover by recording its intent under the lease.
+ * <p>Invariant: a step runs only while its intent is recent. An instance that was suspended records it again, which fails if it has lost the lease.
  */
 final class Mandate {
   private static final int ATTEMPTS = 3;
@@ -42,7 +39,9 @@ final class Mandate {
   private final Duration fresh;
   private final Map<Intent, Long> intended = new ConcurrentHashMap<>();
 
-  /** Why the last record could not be made; null when it was. */
+  /**
+ * The error of the last write; null if it succeeded.
+ */
   private volatile @Nullable LedgerException refusal;
 
   Mandate(Claim claim, Ledger ledger, FailoverReport report, Time time, Duration fresh) {
@@ -65,9 +64,8 @@ final class Mandate {
   }
 
   /**
-   * Records with them the way back, should no further record be possible: it is not told before it
-   * is taken.
-   */
+ * Also records the rollback steps, in case later writes fail. They are reported only when they run.
+ */
   void intend(Map<Step, List<Node>> steps, Map<Step, List<Node>> wayBack) throws LedgerException {
     Map<Step, List<Node>> all = new EnumMap<>(wayBack);
     all.putAll(steps);
@@ -75,8 +73,8 @@ final class Mandate {
   }
 
   /**
-   * Records an intent that is fresh when it is acted on, by other means than {@link Ledger#intend}.
-   */
+ * Records an intent with a custom write instead of {@link Ledger#intend}.
+ */
   void intend(Map<Step, List<Node>> steps, Recording recording) throws LedgerException {
     record(steps, recording);
     steps.forEach(report::intended);
@@ -92,7 +90,7 @@ final class Mandate {
         return;
       }
     }
-    throw new LedgerException(UNAVAILABLE, "the control database is too slow to act by");
+    throw new LedgerException(UNAVAILABLE, "the control database responds too slowly to continue safely");
   }
 
   private void tryTo(Recording recording) throws LedgerException {
@@ -105,7 +103,9 @@ final class Mandate {
     }
   }
 
-  /** For whoever cannot wait for a silent control database twice. */
+  /**
+ * Rethrows the last write error, which avoids a second timeout.
+ */
   void requireLastRecord() throws LedgerException {
     LedgerException refused = refusal;
     if (refused != null) {
@@ -137,12 +137,14 @@ final class Mandate {
     try {
       confirm(step, node);
     } catch (LedgerException forbidden) {
-      String reason = "not taken on " + node.name() + ": " + forbidden.reason();
+      String reason = "step skipped on " + node.name() + ": " + forbidden.reason();
       throw new ServerException(false, reason, forbidden);
     }
   }
 
-  /** Records an intent anew, however fresh it is: for whoever has to know that it still may be. */
+  /**
+ * Records the intent again, to confirm that this instance still holds the lease.
+ */
   void confirm(Step step, Node node) throws LedgerException {
     Map<Step, List<Node>> again = Map.of(step, List.of(node));
     record(again, () -> ledger.intend(claim, again));

@@ -13,19 +13,21 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The primary that is being replaced: it is fenced as soon as it answers, beside everything else.
- *
- * <p>Invariant: nothing waits for it. A fence that may have been raised is lifted when the failover
- * is given up.
+ * Fences the former primary in the background as soon as it responds.
+ * <p>Invariant: the failover never waits for it. A rollback removes any fence that may have been applied.
  */
 final class OldPrimary {
-  /** A primary that returns shall not serve its clients for long. */
+  /**
+ * The retry interval, which limits how long a returning primary serves clients.
+ */
   private static final Duration BETWEEN = Duration.ofMillis(250);
 
   /** Empty when it must not be acted on. */
   private final Optional<Node> node;
 
-  /** Whether a fence holds whoever insists: not those who wait for no standby. */
+  /**
+ * False if some roles or databases commit without waiting for a standby.
+ */
   private final boolean holdsAll;
 
   private final Servers servers;
@@ -58,14 +60,18 @@ final class OldPrimary {
     mayBeFenced.set(true);
   }
 
-  /** Tries once, beside the cut. */
+  /**
+ * Makes one attempt, in parallel with the detach.
+ */
   void tryToFence() {
     if (attempt == null) {
       attempt = together.begin(nodes(), this::fence);
     }
   }
 
-  /** Fences it whenever it comes back after the first try, from now on for so long at most. */
+  /**
+ * Keeps trying to fence it for at most this long.
+ */
   void watchFor(Duration atMost) {
     until = time.nanoTime() + atMost.toNanos();
     if (!fenced.get() && !watched.getAndSet(true)) {
@@ -116,22 +122,30 @@ final class OldPrimary {
     return fenced.get();
   }
 
-  /** Whether this is a failover by now: no switchover ends whom it quiesced. */
+  /**
+ * Whether fencing was attempted, which a switchover never does.
+ */
   boolean isTried() {
     return attempt != null;
   }
 
-  /** Whether it was fenced only when it came back: it would serve again. */
+  /**
+ * Whether it was unavailable at first and fenced after it returned.
+ */
   boolean cameBack() {
     return cameBack.get();
   }
 
-  /** Why it can acknowledge nothing, as far as it showed itself; empty when that is not proved. */
+  /**
+ * Returns the evidence that it cannot acknowledge commits, if any.
+ */
   Optional<String> proof() {
     return Optional.ofNullable(proof.get());
   }
 
-  /** Returns when nothing more is under way with it. */
+  /**
+ * Cancels the background tasks and waits for them.
+ */
   void leave() throws InterruptedException {
     enough.set(true);
     if (watch != null) {
@@ -142,7 +156,9 @@ final class OldPrimary {
     }
   }
 
-  /** The nodes whose fence must be lifted, should the failover be given up. */
+  /**
+ * Returns the nodes to unfence in a rollback.
+ */
   List<Node> toLift() {
     return mayBeFenced.get() ? List.copyOf(nodes()) : List.of();
   }

@@ -3,10 +3,8 @@ package org.failoverdashboard.core.plan;
 import java.time.Duration;
 
 /**
- * How long each step may take at most.
- *
- * @param intent an intent older than this is recorded again before it is acted on: whoever was
- *     paused in between may have lost the lease
+ * The timeouts of the failover steps.
+ * @param intent the age after which an intent is recorded again, because a suspended instance may have lost the lease
  */
 public record Patience(
     Duration intent, Duration cut, Duration promote, Duration prove, Duration follow) {

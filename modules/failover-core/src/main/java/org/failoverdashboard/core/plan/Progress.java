@@ -6,12 +6,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an earlier leader came with a failover.
- *
- * @param promoting the last node whose promotion was intended; null when none was
- * @param fencing the old primary may have been fenced
- * @param upstreams what each cut standby streamed from, as it was before the cut
- * @param heldBack that node was kept from taking writes since, and given its upstream back
+ * The recorded progress of an unfinished failover.
+ * @param promoting the last node whose promotion was intended; null if none
+ * @param fencing whether the former primary may have been fenced
+ * @param upstreams the original upstream of each detached standby
+ * @param heldBack whether the candidate has since been fenced and reattached
  */
 public record Progress(
     @Nullable NodeId promoting, boolean fencing, Map<NodeId, String> upstreams, boolean heldBack) {
@@ -26,7 +25,9 @@ public record Progress(
     this(promoting, fencing, upstreams, false);
   }
 
-  /** This progress where the promotion that was intended never happened, and never will. */
+  /**
+ * Returns a copy without the intent to promote, for a promotion that provably will not happen.
+ */
   public Progress undone() {
     return new Progress(null, fencing, upstreams);
   }

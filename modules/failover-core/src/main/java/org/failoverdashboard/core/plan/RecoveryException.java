@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
-/** A standby was told to leave recovery, and has not in time: it does so whenever it can. */
+/**
+ * Thrown when a promoted standby does not leave recovery in time. The promotion remains pending.
+ */
 public final class RecoveryException extends ServerException {
   private static final long serialVersionUID = 1;
 

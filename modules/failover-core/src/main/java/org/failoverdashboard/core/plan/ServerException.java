@@ -1,6 +1,8 @@
 package org.failoverdashboard.core.plan;
 
-/** A server did not do what a step asked of it. */
+/**
+ * Thrown when an operation on a PostgreSQL node fails.
+ */
 public sealed class ServerException extends Exception permits RecoveryException {
   private static final long serialVersionUID = 1;
 
@@ -8,9 +10,8 @@ public sealed class ServerException extends Exception permits RecoveryException 
   private final String reason;
 
   /**
-   * @param gone true only with proof that it cannot be used by anybody: it refuses or resets a
-   *     fresh connection
-   */
+ * @param gone true only if the node is proven to be down
+ */
   public ServerException(boolean gone, String message) {
     super(message);
     this.gone = gone;
@@ -27,7 +28,9 @@ public sealed class ServerException extends Exception permits RecoveryException 
     return gone;
   }
 
-  /** A sentence for people. */
+  /**
+ * Returns the message for users.
+ */
   public String reason() {
     return reason;
   }

@@ -7,29 +7,30 @@ import org.failoverdashboard.core.api.Reading;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/** What a failover does to PostgreSQL servers. Every method may be repeated without harm. */
+/**
+ * The operations that failovers and switchovers run on PostgreSQL nodes. All are idempotent.
+ */
 public interface Servers {
   /**
-   * The new primary as it left recovery.
-   *
-   * @param position where its new timeline stands
-   */
+ * The timeline and WAL position of a node just after its promotion.
+ */
   record Promoted(int timeline, Lsn position) {}
 
   /**
-   * Whom a standby streams from, and what.
-   *
-   * @param connection its {@code primary_conninfo}; empty when it is cut
-   * @param database its system identifier, which all copies of one database share
-   * @param manager another program that fails it over; empty where none shows
-   */
+ * The replication source of a standby.
+ * @param connection its {@code primary_conninfo}; empty if it is detached
+ * @param database its system identifier
+ * @param manager the name of another failover manager; empty if none is detected
+ */
   record Upstream(String connection, String database, String manager) {
     public Upstream(String connection, String database) {
       this(connection, database, "");
     }
   }
 
-  /** Asked before anything is changed there. */
+  /**
+ * Reads the standby's upstream without changing anything.
+ */
   Upstream upstream(Node standby) throws ServerException;
 
   /** Empties its {@code primary_conninfo}, waits until its receiver is gone, reads its position. */
@@ -45,136 +46,119 @@ public interface Servers {
   }
 
   /**
-   * Reads a standby that was cut once more, when nothing would keep it in recovery any more, or
-   * after that time.
-   */
+ * Reads a detached standby again, once nothing would delay its promotion or the timeout expires.
+ */
   Reading settled(Reading cut, Duration patience) throws ServerException, InterruptedException;
 
   /**
-   * Makes it leave recovery, and returns when it has; sessions that keep it from replaying what it
-   * holds are ended. Refuses a standby that is no longer cut: somebody else has given it an
-   * upstream since.
-   *
-   * @throws RecoveryException when it takes longer; it goes on all the same
-   */
+ * Promotes a standby and waits until it has left recovery. Terminates sessions that block replay. Refuses a standby that is no longer detached.
+ * @throws RecoveryException on timeout; the promotion remains pending
+ */
   Promoted promote(Node standby, Duration patience) throws ServerException, InterruptedException;
 
   /** How far a write was acknowledged. */
   enum Proof {
-    /** As every commit of a client is. */
+    /**
+ * Acknowledged like a client's commit.
+ */
     ACKNOWLEDGED,
     /** It is durable on the primary itself; commits wait for a synchronous standby. */
     LOCAL
   }
 
   /**
-   * Has it acknowledge a write of its own.
-   *
-   * @param standbys whether to wait for the synchronous standbys, as clients' commits do; if not,
-   *     {@code ACKNOWLEDGED} is returned only when commits wait for none
-   */
+ * Commits a test write.
+ * @param standbys whether to wait for the synchronous standbys; if false, {@code ACKNOWLEDGED} means that none is configured
+ */
   Proof prove(Node primary, boolean standbys, Duration patience)
       throws ServerException, InterruptedException;
 
   /**
-   * Lets it stream from the new primary, and returns when it does, on a later timeline.
-   *
-   * @param upstream its {@code primary_conninfo} of before, of which host and port are replaced
-   * @param after the timeline that the new primary has left
-   */
+ * Repoints a standby, and waits until it streams a later timeline.
+ * @param upstream its previous {@code primary_conninfo}, in which host and port are replaced
+ * @param after the timeline that the new primary has left
+ */
   void follow(Node standby, String upstream, Node primary, int after, Duration patience)
       throws ServerException, InterruptedException;
 
   /**
-   * Takes an old primary out of use, in a way that {@link #unfence} takes back: it is read-only,
-   * commits of sessions that insist are not acknowledged, and every session is ended, since an open
-   * one may have chosen otherwise.
-   *
-   * @return how many sessions were ended
-   */
+ * Makes a former primary read-only, blocks the acknowledgement of commits and terminates its sessions. {@link #unfence} reverts this.
+ * @return the number of terminated sessions
+ */
   int fence(Node node) throws ServerException;
 
   /**
-   * An old primary that was taken out of use for good.
-   *
-   * @param sessions how many were ended
-   * @param closed the statements by which roles, databases and subscriptions that its fence does
-   *     not hold were changed there
-   * @param open those that the program may not run
-   */
+ * The result of fencing a former primary permanently.
+ * @param sessions the number of terminated sessions
+ * @param closed the executed statements that removed ways to bypass the fence
+ * @param open the statements that could not be executed
+ */
   record Retired(int sessions, List<String> closed, List<String> open) {
-    /** What was done, and what is left to people. */
+    /**
+ * Describes what was done and what an operator still has to do.
+ */
     public String words() {
       return sessions
           + " sessions ended"
-          + (closed.isEmpty() ? "" : "; done there: " + String.join("; ", closed))
+          + (closed.isEmpty() ? "" : "; executed: " + String.join("; ", closed))
           + (open.isEmpty()
               ? ""
-              : "; still open to them, run as a superuser there: " + String.join("; ", open));
+              : "; to complete the fence, run as a superuser on that node: " + String.join("; ", open));
     }
   }
 
   /**
-   * Fences a server whose history is over. What only a rejoin takes back may be changed there; a
-   * server on which there is nothing of the kind is merely fenced.
-   */
+ * Fences a replaced primary permanently. May make catalog changes that only a rejoin reverts.
+ */
   default Retired retire(Node node) throws ServerException {
     return new Retired(fence(node), List.of(), List.of());
   }
 
   /**
-   * Fences a standby that was told to leave recovery and has not, so that it takes no writes from
-   * the moment at which it does.
-   *
-   * @return whether it was still in recovery when the fence was in force; if not it may have taken
-   *     some
-   */
+ * Fences a standby with a pending promotion.
+ * @return whether it was still in recovery when the fence took effect; otherwise it may have accepted writes
+ */
   boolean fenceInRecovery(Node standby) throws ServerException, InterruptedException;
 
-  /** Lets a fenced primary take writes again. */
+  /**
+ * Lets a fenced primary accept writes again.
+ */
   void unfence(Node node) throws ServerException;
 
   /**
-   * Takes a primary's writers away: transactions are read-only, sessions are ended until none is
-   * left, and commits of sessions that insist are not acknowledged.
-   *
-   * @param term of the switchover; {@link #release} undoes only what was done in the same
-   * @return the end of all WAL that may ever have been acknowledged; read when nothing more could
-   *     be
-   */
+ * Stops all writes on a primary for a switchover, by fencing it and terminating its sessions.
+ * @param term the switchover's term, which {@link #release} must match
+ * @return a WAL position that covers every acknowledged commit
+ */
   Lsn quiesce(Node primary, long term, Duration patience)
       throws ServerException, InterruptedException;
 
   /**
-   * Ends what a server sends to receivers of these names, and returns when it has. One of them
-   * whose standby would stream from there again comes back by itself.
-   *
-   * @return how many there were
-   */
+ * Terminates the WAL senders for these standby names, and waits for them to exit.
+ * @return the number of senders
+ */
   int endSenders(Node primary, Collection<String> receivers) throws ServerException;
 
   /**
-   * Returns how far the standby holds WAL: when that is as far as that position, or after that
-   * time.
-   */
+ * Waits until the standby has received WAL up to the position or the timeout expires, and returns its position.
+ */
   Lsn catchUp(Node standby, Lsn position, Duration patience)
       throws ServerException, InterruptedException;
 
   /**
-   * Takes back what {@link #quiesce} did in that term: it takes writes as before. What was quiesced
-   * in another term since stays so.
-   */
+ * Reverts {@link #quiesce}, unless the primary has since been quiesced in another term.
+ */
   void release(Node primary, long term) throws ServerException;
 
   /**
-   * Changes for which standbys the commits of a primary wait; those that wait already, too.
-   *
-   * @param before {@code synchronous_standby_names} as it was decided on: where it is another by
-   *     now somebody has been there, maybe to fence it, and nothing is changed
-   * @param names the new value; empty for no standby
-   */
+ * Changes {@code synchronous_standby_names}, which also affects waiting commits.
+ * @param before the expected value; a different value may be a fence, and is not changed
+ * @param names the new value; empty for asynchronous replication
+ */
   void await(Node primary, String before, String names) throws ServerException;
 
-  /** Gives it back an upstream. */
+  /**
+ * Restores the standby's {@code primary_conninfo}.
+ */
   void restore(Node standby, String upstream) throws ServerException;
 }

@@ -16,28 +16,21 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one switchover: quiesce the primary and cut the other standbys, wait until the target
- * holds all WAL, cut it too, promote it, prove, publish, follow. Whatever can be asked and recorded
- * beforehand is, since nobody can write from the quiescing on.
- *
- * <p>Invariants: as {@link Failover}'s. The target is promoted only when it holds everything up to
- * a position that was read while the primary could acknowledge nothing more, and no standby that
- * shall follow it holds more than it. Until a promotion was intended, whatever fails gives the
- * primary its writability back and every standby its upstream; a primary is given it back only
- * while no promotion was intended, so never two take writes.
+ * Executes one switchover: quiesces the primary, waits for the target to catch up, and promotes it. Queries and records come first where possible, to shorten the write outage.
+ * <p>The invariants of {@link Failover} apply. The target must hold all WAL up to a position read after the primary was quiesced, and no follower may hold more. A failure before the intent to promote rolls everything back. The primary is never released after that intent, so two nodes never accept writes.
  */
 public final class Switchover {
   private static final Duration QUIESCE = Duration.ofSeconds(3);
   private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-  /** Longer than a file of the archive may take (docs/inventory.md). */
+  /**
+ * Longer than a fetch from the WAL archive may take (docs/inventory.md).
+ */
   private static final Duration HELD_UP = Duration.ofSeconds(3);
 
   /**
-   * A silent control database is noticed this often while a standby is waited for: only an observer
-   * that leads gives the primary its writers back, and believes it for 2.5 s then ({@link
-   * Ledger#ANSWER}).
-   */
+ * How often the control database is checked during a wait. An outage must be detected while this instance can still release the primary ({@link Ledger#ANSWER}).
+ */
   private static final Duration BETWEEN_RECORDS = Duration.ofMillis(500);
 
   private final Claim claim;
@@ -51,9 +44,9 @@ public final class Switchover {
   private boolean released;
 
   /**
-   * @param failover of the same claim: from the cut on they are the same
-   * @param target a standby of the claim's cluster
-   */
+ * @param failover executes the shared steps under the same claim
+ * @param target a standby of the claim's cluster
+ */
   public Switchover(
       Claim claim,
       Node target,
@@ -70,7 +63,9 @@ public final class Switchover {
     this.time = time;
   }
 
-  /** Does all of it, or gives back what it took. */
+  /**
+ * Runs the switchover, and rolls it back on failure.
+ */
   public FailoverEnd begin() throws InterruptedException {
     List<Node> standbys = List.of();
     try {
@@ -90,11 +85,9 @@ public final class Switchover {
   }
 
   /**
-   * Ends what an earlier leader began: a promotion that was intended is finished; anything less is
-   * undone, since whoever ordered it did not mean so much later.
-   *
-   * @param undoing why this observer was undoing it already; null when it was not
-   */
+ * Completes an interrupted switchover if its promotion was recorded, and otherwise rolls it back, because the request is outdated.
+ * @param undoing the reason for a rollback in progress; otherwise null
+ */
   public FailoverEnd carryOn(Progress progress, @Nullable String undoing)
       throws InterruptedException {
     if (progress.promoting() != null) {
@@ -105,18 +98,15 @@ public final class Switchover {
       return undo(
           "interrupted",
           Objects.requireNonNullElse(
-              undoing, "the observer that led the switchover went away in its middle"));
+              undoing, "the leader instance became unavailable during the switchover"));
     } catch (LedgerException lost) {
       return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
   /**
-   * The control database has gone away, and the primary need not wait for it. Where the target's
-   * promotion may have been recorded without an answer, the target gets its upstream back first:
-   * nobody promotes it then ({@link Servers#promote}). Whoever leads when the database is back ends
-   * it.
-   */
+ * Releases the primary while the control database is unavailable. If the promotion may have been recorded, the target is reattached first, so that {@link Servers#promote} refuses it.
+ */
   private FailoverEnd releaseUnrecorded(List<Node> standbys, String reason)
       throws InterruptedException {
     FailoverEnd suspended = new FailoverEnd.Suspended(reason, reason);
@@ -129,7 +119,7 @@ public final class Switchover {
         failover.standbys().restore(target);
         cut.remove(target);
         if (!failover.leads()) {
-          // Whoever leads by now may have promoted the target while this observer slept.
+          // A new leader may have promoted the target while this instance was suspended.
           return suspended;
         }
       }
@@ -145,8 +135,8 @@ public final class Switchover {
   }
 
   /**
-   * The other standbys are cut beside the quiescing, since nobody can write any more in any case.
-   */
+ * Detaches the other standbys in parallel with quiescing the primary.
+ */
   private FailoverEnd quiesceAndPromote(Collection<Node> standbys)
       throws LedgerException, InterruptedException {
     if (!standbys.contains(target)) {
@@ -167,9 +157,8 @@ public final class Switchover {
   }
 
   /**
-   * A primary that nobody writes to still writes WAL of its own: the end is read when the others
-   * get no more of it, or they could hold what the target lacks, and never follow it.
-   */
+ * A quiesced primary still writes WAL. Its position is read again after the detach, so that no other standby can be ahead of the target.
+ */
   private FailoverEnd readAgainAndPromote(Collection<Reading> others)
       throws LedgerException, InterruptedException {
     Lsn end;
@@ -182,7 +171,9 @@ public final class Switchover {
     return catchUpAndPromote(end);
   }
 
-  /** A standby whose replay is held up goes on receiving: only the primary can end that. */
+  /**
+ * A standby with blocked replay keeps receiving until the primary ends the connection.
+ */
   private void endReceiversLeft(Collection<Reading> cut) throws InterruptedException {
     List<String> left =
         cut.stream()
@@ -224,7 +215,9 @@ public final class Switchover {
     }
   }
 
-  /** With the records in between: clients wait for those, too. */
+  /**
+ * Includes the time for recording intents, which also delays clients.
+ */
   private Duration waited(long begun, int slices) {
     Duration passed = Duration.ofNanos(time.nanoTime() - begun);
     Duration asked = BETWEEN_RECORDS.multipliedBy(slices);
@@ -250,17 +243,16 @@ public final class Switchover {
     }
     if (held.staysInRecovery()) {
       return undo(
-          "target-held-up", target.name() + " would not take writes soon: " + held.heldUpBy());
+          "target-held-up", target.name() + " would not accept writes soon: " + held.heldUpBy());
     }
     report.fenced(
-        primary.name() + " takes no writes, and acknowledges none to sessions that insist");
+        primary.name() + " is read-only and no longer acknowledges commits");
     return failover.finish(target, loss());
   }
 
   /**
-   * Some of what keeps a standby in recovery shows only once it was cut: then it asks its archive
-   * for more.
-   */
+ * Some delays, such as a slow archive, become visible only after the detach.
+ */
   private Reading cutTarget() throws ServerException, LedgerException, InterruptedException {
     Reading held = failover.standbys().cutNow(target);
     long begun = time.nanoTime();
@@ -273,16 +265,20 @@ public final class Switchover {
     return held;
   }
 
-  /** The fence holds those who do not wait for anybody only while they keep to read-only. */
+  /**
+ * Sessions with asynchronous commits can bypass the fence by turning read-only mode off.
+ */
   private Loss loss() {
     List<String> exempt = electorate().waited().exempt();
     return exempt.isEmpty() ? new Loss.None() : new Loss.Unwaited(0, exempt);
   }
 
-  /** What keeps it from being all that was ever acknowledged; null when nothing does. */
+  /**
+ * Returns why the target may lack acknowledged commits, or null.
+ */
   private @Nullable String lacking(Reading reading, Lsn end) {
     if (reading.receivesFrom() != null) {
-      return "still receives WAL from %s after it was cut".formatted(reading.receivesFrom());
+      return "still receives WAL from %s after it was detached".formatted(reading.receivesFrom());
     }
     if (reading.timeline() != electorate().timeline()) {
       return "is on timeline %d, and %s on %d"
@@ -290,15 +286,13 @@ public final class Switchover {
     }
     return reading.position().compareTo(end) >= 0
         ? null
-        : "was cut with WAL up to %s, and that of %s ends at %s"
+        : "was detached at %s, but the WAL of %s ends at %s"
             .formatted(reading.position(), primary.name(), end);
   }
 
   /**
-   * The way back was recorded with the way there: a primary without writers waits for no further
-   * record while nobody else can act. One that died meanwhile cannot be given anything back: the
-   * switchover stays as it is until the rules say that it is dead, and goes on as a failover then.
-   */
+ * Rolls back. The rollback intent was recorded in advance, so the leader releases the primary at once. If the primary has died, the switchover stays open and later continues as a failover.
+ */
   private FailoverEnd undo(String rule, String reason)
       throws LedgerException, InterruptedException {
     try {

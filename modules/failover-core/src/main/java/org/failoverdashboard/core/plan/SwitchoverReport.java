@@ -3,15 +3,18 @@ package org.failoverdashboard.core.plan;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/** Who is told, beside what a failover tells, how a switchover goes on; returns at once. */
+/**
+ * Receives the progress events of a switchover. Methods must not block.
+ */
 public interface SwitchoverReport extends FailoverReport {
   /**
-   * The primary takes no more writes.
-   *
-   * @param end everything it ever acknowledged ends here or before
-   */
+ * The primary no longer accepts writes.
+ * @param end a WAL position that covers every acknowledged commit
+ */
   void quiesced(Node primary, Lsn end);
 
-  /** The switchover failed, and the primary takes writes again. */
+  /**
+ * The switchover failed, and the primary accepts writes again.
+ */
   void released(Node primary, String reason);
 }

@@ -4,20 +4,30 @@ import java.util.Collection;
 import java.util.Map;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** Does the same with several servers at once. */
+/**
+ * Runs a task on several nodes in parallel.
+ */
 public interface Together {
-  /** What is done with one of them. */
+  /**
+ * The work for one node.
+ */
   @FunctionalInterface
   interface Task<T> {
     T with(Node node) throws ServerException, InterruptedException;
   }
 
-  /** Something under way with several servers. */
+  /**
+ * A group of running tasks.
+ */
   interface Pending<T> {
-    /** Waits until all are through; those that failed are missing. */
+    /**
+ * Waits for all tasks, and returns the results of the successful ones.
+ */
     Map<Node, T> await() throws InterruptedException;
 
-    /** Stops what is still under way, and returns when it has stopped. */
+    /**
+ * Cancels the remaining tasks and waits for them to stop.
+ */
     void cancel() throws InterruptedException;
   }
 

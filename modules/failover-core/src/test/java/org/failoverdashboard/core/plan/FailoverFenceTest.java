@@ -121,7 +121,7 @@ final class FailoverFenceTest extends DeadPrimary {
     Progress begun = world.progress(claim(cluster));
 
     assertThat(failover().giveUp(begun, "proof-lost", "test reason"))
-        .isEqualTo(new FailoverEnd.Suspended("test reason; not every standby could be reattached; cannot change primary_conninfo: gamma refuses connections"));
+        .isEqualTo(new FailoverEnd.Suspended("test reason; not every standby could be reattached; failed on standby gamma refuses connections"));
     assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
         .isInstanceOf(FailoverEnd.Abandoned.class);
   }

@@ -11,24 +11,19 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the timeline history of a server whenever it is first seen on a timeline: beside the probe,
- * so that no probe takes longer for it.
- *
- * <p>Invariant: where it cannot be read, it is asked for again ever less often: a server that is
- * too busy to sign us in is not to be kept busy by that.
- *
- * <p>It needs the right to read the server's files: a superuser's, or {@code pg_read_server_files}
- * with EXECUTE on {@code pg_read_file}. Without it the history stays unknown, and so do forks.
+ * Reads a server's timeline history in the background when a probe finds a new timeline. Failed reads are retried with backoff.
+ * <p>It requires a superuser, or {@code pg_read_server_files} with EXECUTE on {@code pg_read_file}. Otherwise histories and forks stay unknown.
  */
 public final class TimelineReader {
-  /** Where they are read. */
+  /**
+ * The source of timeline history files.
+ */
   @FunctionalInterface
   public interface Files {
     /**
-     * The history of its timeline; null when the program may not read it.
-     *
-     * @throws NodeException when it cannot be had now: the file may be put back
-     */
+ * Returns the history, or null without the privilege to read it.
+ * @throws NodeException if it is temporarily unavailable
+ */
     @Nullable TimelineHistory read(Node node, int timeline)
         throws NodeException, InterruptedException;
   }
@@ -41,12 +36,11 @@ public final class TimelineReader {
   private static final int FIRST_TIMELINE = 1;
 
   /**
-   * What was asked of a node last.
-   *
-   * @param timeline whose history is known or being read; {@link #NONE} after a failure
-   * @param failures in a row
-   * @param notBeforeNanos when it may be asked again
-   */
+ * The last read for a node.
+ * @param timeline the timeline that is known or being read; {@link #NONE} after a failure
+ * @param failures the number of consecutive failures
+ * @param notBeforeNanos the earliest time for a retry
+ */
   private record Asked(int timeline, int failures, long notBeforeNanos) {
     boolean answers(int wanted, long nowNanos) {
       return timeline == wanted || nowNanos - notBeforeNanos < 0;
@@ -67,7 +61,9 @@ public final class TimelineReader {
     this.time = time;
   }
 
-  /** Returns at once; the sink is told when the history was read. */
+  /**
+ * Returns immediately, and passes the history to the sink once it is read.
+ */
   public void seenOn(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
     long now = time.nanoTime();
     Asked before = asked.getOrDefault(node.id(), new Asked(NONE, 0, now));

@@ -37,7 +37,7 @@ record HistoryFiles(NodeConnections connections) implements TimelineReader.Files
           .with(node, ANSWER, connection -> history(connection, timeline))
           .orElseThrow(() ->
               new NodeException(
-                  FailureKind.ERROR, "has no history file of its timeline " + timeline));
+                  FailureKind.ERROR, "has no history file for its timeline " + timeline));
     } catch (SQLException failure) {
       if (FORBIDDEN.equals(failure.getSQLState())) {
         return null;
@@ -47,9 +47,8 @@ record HistoryFiles(NodeConnections connections) implements TimelineReader.Files
   }
 
   /**
-   * Empty where the file is missing, or says nothing: every timeline but the first came from
-   * another one. A server that runs does not need its own, and people tidy it away.
-   */
+ * Returns nothing if the file is missing or empty. A running server does not need it, so it may have been deleted.
+ */
   private static Optional<TimelineHistory> history(Connection connection, int timeline)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(READ)) {

@@ -21,15 +21,16 @@ import org.jspecify.annotations.Nullable;
  * primary. Only a rejoin reverts these catalog changes.
  */
 final class CatalogFence {
-  /** What the command that started the server keeps open, whatever {@code ALTER SYSTEM} says. */
+  /**
+ * Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}.
+ */
   static final String STARTED_OPEN =
       "select name from (%s) started where setting in ('off', 'local')"
           .formatted(ServerSettings.OF_COMMAND_LINE);
 
   /**
-   * Whose timeout would end the wait of {@code COMMIT PREPARED} with success: that waits within its
-   * statement (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
-   */
+ * Selects statement timeouts, which would let a waiting {@code COMMIT PREPARED} return successfully (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
+ */
   static final String TIMEOUTS =
       """
       select format('ALTER %s SET statement_timeout = 0 /* was %s */',
@@ -44,7 +45,9 @@ final class CatalogFence {
         and own ~ '^statement_timeout=[^0]'\
       """;
 
-  /** What has to be changed there so that the fence holds everybody. */
+  /**
+ * Selects the statements that complete the fence.
+ */
   private static final String CHANGES =
       """
       select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
@@ -71,14 +74,9 @@ final class CatalogFence {
   }
 
   /**
-   * Fences a server whose history is over, and that stands fenced already, also against those who
-   * turn both settings off: roles and databases lose what they say of them, and their statement
-   * timeouts while transactions are prepared, and subscriptions are disabled. That changes
-   * catalogs, which is undone with everything else that is only there once the server rejoins. What
-   * the program may not change is named.
-   *
-   * @param ended how many sessions were ended before
-   */
+ * Resets bypassing settings and disables subscriptions on a fenced server. The result lists the statements that failed.
+ * @param ended the number of sessions already terminated
+ */
   Retired complete(Node node, int ended) throws ServerException {
     List<String> closed = new ArrayList<>();
     List<String> open = new ArrayList<>();
@@ -113,9 +111,8 @@ final class CatalogFence {
   }
 
   /**
-   * A change of the catalog, by a session that the fence does not hold. Only where one is raised:
-   * whoever slept before this might find a primary there again.
-   */
+ * Rechecks the fence first: the node may have become the primary while this instance was suspended.
+ */
   private static boolean changed(Connection connection, String change) throws SQLException {
     String names = Fence.settings(connection).names();
     if (names == null || !WaitForNobody.isIn(names)) {

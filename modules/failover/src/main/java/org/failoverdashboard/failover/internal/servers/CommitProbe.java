@@ -11,10 +11,8 @@ final class CommitProbe {
   static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
 
   /**
-   * Those that were committed since {@code {next}} was {@link #NEXT}. Whoever waits for standbys is
-   * none of them: it is in progress until it is answered, or ended (PostgreSQL's xact.c, {@code
-   * CommitTransaction}).
-   */
+ * Selects the transactions committed since {@link #NEXT} was {@code {next}}. One that waits for standbys still counts as in progress (PostgreSQL's xact.c, {@code CommitTransaction}).
+ */
   static final String COMMITTED =
       """
       select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
@@ -22,7 +20,9 @@ final class CommitProbe {
       """
           .formatted(NEXT, NEXT);
 
-  /** Enough for a commit to come to its wait, on a server that does little else. */
+  /**
+ * Enough for a commit to reach its wait on an idle server.
+ */
   static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
 
   static final Duration LONGEST_WAIT = Duration.ofMillis(500);
@@ -40,29 +40,32 @@ final class CommitProbe {
   /** query_canceled. */
   private static final String CANCELLED = "57014";
 
-  /** What came of a commit that insists. */
+  /**
+ * The result of a test commit.
+ */
   enum Tried {
     /** It was not acknowledged. */
     HELD,
     ACKNOWLEDGED,
-    /** It did not come so far. */
+    /**
+ * It timed out before the commit.
+ */
     UNKNOWN
   }
 
   private CommitProbe() {}
 
-  /** How long the next try takes at most: a busy server may not come to it sooner. */
+  /**
+ * Returns the next timeout. A busy server needs longer to reach the commit.
+ */
   static Duration longer(Duration wait) {
     return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
   }
 
   /**
-   * Tries a commit as a client would that insists. One that waits for standbys is ended after so
-   * long: the server says so by a warning, and by nothing else (PostgreSQL's syncrep.c,
-   * SyncRepWaitForLSN).
-   *
-   * @param level its {@code synchronous_commit}
-   */
+ * Runs a test commit that ignores read-only mode. If the timeout cancels its wait for standbys, the server reports only a warning (PostgreSQL's syncrep.c, SyncRepWaitForLSN).
+ * @param level its {@code synchronous_commit}
+ */
   static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("set statement_timeout = " + atMost.toMillis());

@@ -19,18 +19,9 @@ import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a server from acknowledging anything, and lets it again.
- *
- * <p>Read-only by default tells clients at once that they are wrong here, but roles, databases and
- * sessions may turn it off, and it lets {@code COMMIT PREPARED} and, before 16, large objects pass
- * (PostgreSQL's utility.c, PreventCommandIfReadOnly, and be-fsstubs.c). So commits also wait for a
- * synchronous standby that does not exist, which holds whatever writes. Sessions that began before
- * are ended. Only who turns off both is still answered, or whose timeout ends the wait of {@code
- * COMMIT PREPARED}: {@link CatalogFence} takes that from roles and databases. A session that does
- * it itself, or commits to unlogged tables alone (xact.c, {@code RecordTransactionCommit}), is held
- * by nothing but a stopped server, and {@link FencedWriters} finds it out. To close its database to
- * new sessions would keep others from the new primary: libpq goes on to the next host only from a
- * server that says it is not ready (fe-connect.c, {@code PQconnectPoll}).
+ * Fences and unfences a server through its configuration, so that it acknowledges no commits.
+ * <p>Read-only mode gives clients an immediate error. However, sessions can turn it off, and it allows {@code COMMIT PREPARED} and, before version 16, large object writes (PostgreSQL's utility.c and be-fsstubs.c). Commits therefore also wait for a nonexistent synchronous standby, and existing sessions are terminated.
+ * <p>{@link CatalogFence} removes role and database settings that bypass both measures. {@link FencedWriters} detects sessions that bypass them or write only to unlogged tables; only stopping the server prevents that. New connections stay allowed, because libpq would not try the next host after a rejection (fe-connect.c, {@code PQconnectPoll}).
  */
 final class Fence {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
@@ -42,10 +33,8 @@ final class Fence {
   private static final String UNSET = "unset";
 
   /**
-   * Observers' own sessions write nothing that counts. Whoever is still signing in has no role yet:
-   * only a superuser could end that session (PostgreSQL's signalfuncs.c, {@code
-   * pg_signal_backend}), and it reads the fence before its first command.
-   */
+ * Matches client sessions other than ours. Sessions that are still authenticating are skipped: only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence before their first command.
+ */
   static final String CLIENTS =
       """
       backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
@@ -53,16 +42,17 @@ final class Fence {
       """;
 
   /**
-   * Logical replication's, which are named by their kind since 17, and those of the extensions that
-   * {@link WaitForNobody#EVERY_SUBSCRIPTION} is about.
-   */
+ * Matches the apply workers of logical replication, pglogical and spock.
+ */
   static final String APPLY_WORKERS =
       """
       (backend_type like 'logical replication%worker'
         or backend_type ~ '^(pglogical|spock) (apply|sync) ')\
       """;
 
-  /** Those of superusers are ended by superusers only. */
+  /**
+ * Only a superuser can terminate a superuser's session.
+ */
   static final String MAY_BE_ENDED =
       """
       (current_setting('is_superuser')::bool
@@ -74,14 +64,13 @@ final class Fence {
           .formatted(CLIENTS, APPLY_WORKERS, MAY_BE_ENDED);
 
   /**
-   * Whether this session has taken up the settings since its transaction began, which it does
-   * between two statements. A server does it before its sessions, from the same files (PostgreSQL's
-   * postmaster.c, {@code process_pm_reload_request}), and no time is noted where a mistake in them
-   * keeps every change from being made (guc.c, {@code ProcessConfigFileInternal}).
-   */
+ * Whether this session has reloaded the configuration since its transaction began. The postmaster reloads first (postmaster.c, {@code process_pm_reload_request}), and a failed reload does not update the time (guc.c, {@code ProcessConfigFileInternal}).
+ */
   private static final String TAKEN_UP = "pg_conf_load_time() > now()";
 
-  /** Milliseconds: most servers take one or two, and all together are a second. */
+  /**
+ * Waits for up to a second in total. A reload usually takes 1 to 2 ms.
+ */
   private static final List<String> AWAIT_TAKEN_UP =
       Stream.of(1, 1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512)
           .map(pause -> "select pg_sleep(0.001 * %d) where not %s".formatted(pause, TAKEN_UP))
@@ -89,7 +78,7 @@ final class Fence {
 
   private static final String WHY =
       """
-      format('it takes up no changed setting, since it cannot read %s (%s): correct that, and reload',
+      format('cannot reload the configuration because of an error in %s (%s): fix it and reload',
         {place}, concat_ws(' ', error, name))\
       """
           .replace("{place}", SettingsFiles.PLACE);
@@ -98,12 +87,14 @@ final class Fence {
       """
       select coalesce((
         select {why} from pg_file_settings where {mistake} order by seqno limit 1),
-        'it has not taken up its changed settings within a second')
+        'the configuration was not reloaded within one second')
       """
           .replace("{why}", WHY)
           .replace("{mistake}", SettingsFiles.HOLDS_ALL_UP);
 
-  /** As {@code ALTER SYSTEM} wrote them: values from elsewhere come back once those are gone. */
+  /**
+ * Reads the {@code ALTER SYSTEM} values. Values from other files apply again after a reset.
+ */
   private static final String SETTINGS =
       """
       select max(setting) filter (where ours and name = 'synchronous_standby_names'),
@@ -120,14 +111,11 @@ final class Fence {
       "select exists (select from pg_file_settings where %s)".formatted(SettingsFiles.UNREAD);
 
   /**
-   * What a server says of waiting for standbys.
-   *
-   * @param names {@code synchronous_standby_names} as stored by {@code ALTER SYSTEM}; null where it
-   *     is not
-   * @param commit {@code synchronous_commit} as stored by {@code ALTER SYSTEM}; null where it is
-   *     not
-   * @param level {@code synchronous_commit} of the server, whatever roles say
-   */
+ * The synchronous replication settings of a server.
+ * @param names {@code synchronous_standby_names} from {@code ALTER SYSTEM}, or null
+ * @param commit {@code synchronous_commit} from {@code ALTER SYSTEM}, or null
+ * @param level the server-wide {@code synchronous_commit}
+ */
   record Settings(@Nullable String names, @Nullable String commit, String level) {}
 
   static final String READ_ONLY = "alter system set default_transaction_read_only = on";
@@ -156,16 +144,15 @@ final class Fence {
             return putInForce(connection, END_SESSIONS, READ_ONLY, RELOAD);
           });
     } catch (ServerException between) {
-      // One that answered a moment before may have a half of it, which has to be lifted.
+      // The fence may be partly applied, so a rollback must remove it.
       throw new ServerException(false, between.reason(), between);
     }
   }
 
   /**
-   * Returns the number that the last statement answers, once what was written counts.
-   *
-   * @param first which end with {@link #RELOAD}
-   */
+ * Waits for the reload, and returns the result of the last statement.
+ * @param first statements that end with {@link #RELOAD}
+ */
   private static int putInForce(Connection connection, String last, String... first)
       throws SQLException {
     List<String> statements = new ArrayList<>(List.of(first));
@@ -182,7 +169,9 @@ final class Fence {
     return answer.getAsInt();
   }
 
-  /** Fails where nobody can know what {@code ALTER SYSTEM} wrote. */
+  /**
+ * Fails if the configuration files cannot be read.
+ */
   static Settings settings(Connection connection) throws SQLException {
     return NodeSql.roundTrip(
         connection,
@@ -196,17 +185,14 @@ final class Fence {
   }
 
   /**
-   * Writes what commits wait for. {@link #READ_ONLY} and {@link #RELOAD} come after it, so that all
-   * is put in force together.
-   *
-   * @param term of a switchover, which needs all of it; empty for a fence, which takes what it can
-   *     get
-   */
+ * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link #RELOAD}.
+ * @param term the term of a switchover, which requires every setting; empty for a best-effort fence
+ */
   static boolean write(Connection connection, OptionalLong term) throws SQLException {
     Settings before = settings(connection);
     boolean waits = WAITS.contains(before.level());
     String commit = before.commit() == null ? UNSET : before.commit();
-    // What is replaced is remembered before it is: the connection may end in between.
+    // Save the previous value first, because the connection may fail in between.
     names(connection, before, waits ? null : commit, term);
     if (!waits && !waits(connection, term.isEmpty())) {
       names(connection, before, null, term);
@@ -240,10 +226,8 @@ final class Fence {
   }
 
   /**
-   * Lets it take writes again. Safe to repeat. One that never came into force is only taken out of
-   * the file: where that has a mistake, no reload takes effect until somebody mends it. And none
-   * was written where the files cannot be read.
-   */
+ * Removes the fence; idempotent. If the fence never took effect, does not wait for the reload, which a configuration error may prevent.
+ */
   void lift(Node node) throws ServerException {
     sql.on(
         node,
@@ -255,7 +239,9 @@ final class Fence {
         });
   }
 
-  /** Whatever fenced or quiesced it, in an earlier life too: it may take writes, once it can. */
+  /**
+ * Restores the settings from before any fence or switchover.
+ */
   private static boolean lower(Connection connection) throws SQLException {
     String names = settings(connection).names();
     if (names != null && WaitForNobody.isIn(names)) {
@@ -271,9 +257,8 @@ final class Fence {
   }
 
   /**
-   * Lowers the fence of one that is to take writes, and may be read-only by its own file: a fence
-   * writes over what said otherwise.
-   */
+ * Removes the fence, and overrides a read-only default in the configuration files, because fencing may have replaced such an override.
+ */
   static boolean open(Connection connection) throws SQLException {
     lower(connection);
     String closed = "select %s and not %s";
@@ -285,14 +270,16 @@ final class Fence {
     return true;
   }
 
-  /** Has commits wait for others than before, unless somebody else has changed that since. */
+  /**
+ * Changes {@code synchronous_standby_names} unless it was changed concurrently.
+ */
   void await(Node node, String before, String names) throws ServerException {
     sql.on(
         node,
         connection -> {
           String now = text(connection, AWAITED);
           if (!now.equals(before) && !now.equals(names)) {
-            throw new SQLException("its commits wait for " + now + " by now");
+            throw new SQLException("synchronous_standby_names was changed to " + now + " in the meantime");
           }
           put(connection, "synchronous_standby_names", names);
           return putInForce(connection, "1", RELOAD);

@@ -30,28 +30,26 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees to it that old primaries stay fenced until they rejoin: whoever writes there is ended and
- * told of, what their fences do not hold is taken away, and a write that insists is tried.
- *
- * <p>Only servers are touched that stand fenced by the program's own settings, beside a published
- * primary that was promoted in their place. As long as a standby does not follow that one yet, they
- * feed nobody; one that is published again does, also where an observer vanished that had taken its
- * places.
+ * Keeps former primaries fenced until they rejoin. It terminates and reports writers, removes settings that bypass the fence, and tests the fence with a commit.
+ * <p>It acts only on servers that Failover Dashboard has fenced and replaced. Their WAL senders stay blocked until all standbys follow the new primary, or until the server is published again.
  */
 public final class FenceKeeper {
-  /** How long nothing is said again, or tried again in vain. */
+  /**
+ * The minimum interval between repeated reports or retries.
+ */
   private static final Duration CALM = Duration.ofMinutes(1);
 
-  /** An old primary that stands fenced beside the one that took its place. */
+  /**
+ * A fenced former primary and its successor.
+ */
   private record Replaced(Cluster cluster, Instant startedAt, Node by) {}
 
   private record Writers(String who, long seenNanos) {}
 
   /**
-   * A write of our own that was tried on a server.
-   *
-   * @param startedAt the start of the server, in whose life it is not tried again once it held
-   */
+ * The result of a test commit.
+ * @param startedAt the server's start time; a passed test is repeated only after a restart
+ */
   private record Try(Instant startedAt, boolean held) {}
 
   private final CatalogFence fence;
@@ -97,7 +95,9 @@ public final class FenceKeeper {
     this.time = time;
   }
 
-  /** Done every second or so. */
+  /**
+ * Runs about once per second.
+ */
   public void tend() {
     if (!leadership.leading()) {
       looks.clear();
@@ -125,7 +125,9 @@ public final class FenceKeeper {
     return cluster.paused() || preflight.lately(cluster.id()).watchedOnly();
   }
 
-  /** Those whose places stay taken; whatever is so while the primary does not answer stays so. */
+  /**
+ * Returns the nodes whose WAL senders stay blocked. Nothing is released while the primary is unavailable.
+ */
   private List<NodeId> feedNobody(ClusterObservations seen) {
     ServerState primary = writing(seen);
     return seen.others().stream()
@@ -158,7 +160,9 @@ public final class FenceKeeper {
         .orElse(null);
   }
 
-  /** Returns those to look at, and sees to it that they feed nobody who is away. */
+  /**
+ * Returns the fenced nodes to check, and blocks their WAL senders while a standby is missing.
+ */
   private Map<Node, Replaced> fenced(ClusterObservations seen) {
     ServerState primary = writing(seen);
     if (primary == null || isHandsOff(seen.cluster())) {
@@ -191,10 +195,8 @@ public final class FenceKeeper {
   }
 
   /**
-   * Whether its history was left behind when that primary was promoted. Two that are promoted one
-   * after the other from the same timeline both call theirs the next: of those it is the one that
-   * the program has fenced.
-   */
+ * Whether the primary has replaced this server. If both have the same timeline ID, the fenced one is the replaced one.
+ */
   private static boolean left(ServerState old, ServerState primary) {
     return !old.inRecovery()
         && (old.timeline() < primary.timeline()
@@ -212,7 +214,7 @@ public final class FenceKeeper {
     boolean tries = before == null || isTriedAgain(before, node);
     FencedWriters.Look last = before == null ? null : looks.get(node.id());
     if (tries) {
-      // If no answer comes back, our own commit would count as somebody's at the next look.
+      // If the response is lost, the next check would mistake the test commit for a client's.
       looks.remove(node.id());
     }
     FencedWriters.Stirring found = fencedWriters.stirring(node, tries, last);
@@ -239,17 +241,15 @@ public final class FenceKeeper {
   }
 
   /**
-   * A commit may have passed because the checkpointer was busy: it is the one to have commits wait
-   * where they waited for nobody before (PostgreSQL's syncrep.c, {@code
-   * SyncRepUpdateSyncStandbysDefined}), and takes up no setting during a hurried checkpoint.
-   */
+ * A test commit can pass while a busy checkpointer has not yet enabled synchronous waits (PostgreSQL's syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}).
+ */
   private boolean isTriedAgain(Try last, Node node) {
     return !last.held() && due(triedAgainNanos, node);
   }
 
   /**
-   * @param anew also where nothing is different: it may have been a primary in between
-   */
+ * @param anew publishes an unchanged result too, because the node may have been the primary in between
+ */
   private void show(Cluster cluster, Node node, boolean anew) {
     Try last = tried.get(node.id());
     if (last != null) {
@@ -262,7 +262,9 @@ public final class FenceKeeper {
     }
   }
 
-  /** Whoever leads now looks after them: what was found here would stand there for good. */
+  /**
+ * Clears results that would become stale after this instance loses leadership.
+ */
   private void forgetShown() {
     if (shown.isEmpty()) {
       return;
@@ -278,32 +280,34 @@ public final class FenceKeeper {
 
   private void tellOfWriters(
       Cluster cluster, Node node, FencedWriters.Stirring found, Node primary) {
-    String who = found.writers() == null ? "who has left again" : found.writers();
+    String who = found.writers() == null ? "a disconnected client" : found.writers();
     if (found.acknowledged() && due(lossToldNanos, node)) {
       tell(
           cluster,
           node,
           "node.fenced_writers_ended",
-          "%s is fenced, and somebody was acknowledged there beside %s: he turns off both default_transaction_read_only and synchronous_commit himself, writes to an unlogged table or sends a NOTIFY. He is one of these: %s. What he writes there is lost: lead him to %s, or stop %s on its host"
+          "%s is fenced, but acknowledged a commit while %s is the primary. The client turned off both default_transaction_read_only and synchronous_commit, wrote to an unlogged table or sent a NOTIFY. Possible clients: %s. These writes will be lost. Route the client to %s, or stop %s on its host"
               .formatted(node.name(), primary.name(), who, primary.name(), node.name()));
     } else if (found.suspected() && due(suspicionToldNanos, node)) {
       tell(
           cluster,
           node,
           "node.fenced_writers_ended",
-          "%s is fenced, and perhaps somebody was acknowledged there beside %s: something was committed, which before PostgreSQL 16 may also be autovacuum's. What a client writes there is lost: if one still uses %s, lead it to %s"
+          "%s is fenced, but may have acknowledged a commit while %s is the primary. Before PostgreSQL 16, this can also be autovacuum. Client writes on this node will be lost. If a client still uses %s, route it to %s"
               .formatted(node.name(), primary.name(), node.name(), primary.name()));
     } else if (found.writers() != null && due(toldNanos, node)) {
       tell(
           cluster,
           node,
           "node.fenced_writers_ended",
-          "%s is fenced, and somebody writes there beside %s, which takes the writes: %s; lead them to %s"
+          "%s is fenced, but clients tried to write there while %s is the primary: %s. Route them to %s"
               .formatted(node.name(), primary.name(), who, primary.name()));
     }
   }
 
-  /** What was changed there was committed, and a write may be held now that was not. */
+  /**
+ * Resets the baseline and the test result, because the catalog changes affect both.
+ */
   private void complete(Cluster cluster, Node node) throws ServerException {
     Retired retired = fence.complete(node, 0);
     looks.remove(node.id());
@@ -314,7 +318,7 @@ public final class FenceKeeper {
         cluster,
         node,
         "node.fence_completed",
-        node.name() + " is fenced, and is now also for those it did not hold: " + retired.words());
+        node.name() + " is fenced, and settings that bypass the fence were found: " + retired.words());
   }
 
   private String lately(Node node) {

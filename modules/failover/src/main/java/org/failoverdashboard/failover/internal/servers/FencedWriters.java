@@ -15,27 +15,19 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and ends whoever writes behind a {@link Fence}, and tells whether somebody was acknowledged
- * there all the same. {@link FenceKeeper} says when to look, and what follows from it.
+ * Finds and terminates sessions that write on a fenced server, and detects commits that bypassed the {@link Fence}. {@link FenceKeeper} schedules the checks.
  */
 final class FencedWriters {
-  /** Grows whenever autovacuum, which commits as well, has been at work; from version 16 on. */
+  /**
+ * A counter of autovacuum activity, which also commits. Requires version 16.
+ */
   private static final String AUTOVACUUM =
       "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
 
   /**
-   * Ends whoever writes on a fenced server or could, and tells who it was; then whether something
-   * is left there that the fence does not hold, and whether somebody was acknowledged since the
-   * last look: he cannot be told from others then, and all are ended. No row, and nothing done,
-   * where none is raised.
-   *
-   * <p>Whoever waits for standbys is ended also without a transaction of his own, as by {@code
-   * COMMIT PREPARED}: that waits within the statement, whose timeout would end it with success. The
-   * transaction is in progress until then, as it was at the last look.
-   *
-   * <p>A {@code NOTIFY} counts as acknowledged. It leaves the same record as a commit to unlogged
-   * tables (xact.c, {@code RecordTransactionCommit}), and is as lost: nobody listens there.
-   */
+ * Terminates and lists writers, and reports bypassing settings and commits since the last check. After such a commit all clients are terminated, because its session cannot be identified. Returns no row if the server is not fenced.
+ * <p>Sessions waiting in {@code COMMIT PREPARED} are terminated too, because a timeout would let them succeed. A {@code NOTIFY} counts as a commit: it leaves the same record as a write to an unlogged table (xact.c, {@code RecordTransactionCommit}).
+ */
   private static final String STIRRING =
       """
       with look as materialized (
@@ -79,23 +71,21 @@ final class FencedWriters {
           .replace("{fenced}", ServerSettings.FENCED);
 
   /**
-   * What the next look at a fenced server goes by.
-   *
-   * @param seen the transactions that had ended by then, as {@code pg_current_snapshot()} has them
-   * @param ours the transactions whose sessions were ended by it, which count as committed
-   * @param autovacuum how much that had done; null where the server does not tell
-   * @param suspected whether somebody seemed to have been acknowledged
-   */
+ * The baseline for the next check.
+ * @param seen the value of {@code pg_current_snapshot()}
+ * @param ours the transactions of terminated sessions, which appear as committed
+ * @param autovacuum the autovacuum counter; null if unavailable
+ * @param suspected whether a commit seemed to have been acknowledged
+ */
   record Look(String seen, String ours, @Nullable String autovacuum, boolean suspected) {}
 
   /**
-   * What goes on on a fenced server.
-   *
-   * @param writers who was about to write there; null when nobody was
-   * @param unheld whether roles, databases or subscriptions there are not held by the fence
-   * @param acknowledged whether somebody has been since the last look
-   * @param look null where no fence is raised
-   */
+ * The write activity on a fenced server.
+ * @param writers the sessions that tried to write, or null
+ * @param unheld whether roles, databases or subscriptions bypass the fence
+ * @param acknowledged whether a commit was acknowledged since the last check
+ * @param look null if the server is not fenced
+ */
   record Stirring(
       @Nullable String writers,
       boolean unheld,
@@ -103,7 +93,9 @@ final class FencedWriters {
       Tried tried,
       @Nullable Look look) {
 
-    /** Whether somebody may have been, and it is too early to end all for it. */
+    /**
+ * Whether an acknowledged commit is suspected but not yet confirmed.
+ */
     boolean suspected() {
       return !acknowledged && look != null && look.suspected();
     }
@@ -116,12 +108,10 @@ final class FencedWriters {
   }
 
   /**
-   * Ends what writes on a server that stands fenced.
-   *
-   * @param tries whether to try a write of our own; each is WAL, and the more there is, the sooner
-   *     what pg_rewind needs is recycled
-   * @param last the last look at it; null at the first
-   */
+ * Checks a fenced server and terminates its writers.
+ * @param tries whether to run a test commit; its WAL hastens the recycling of segments that pg_rewind needs
+ * @param last the previous baseline, or null
+ */
   Stirring stirring(Node node, boolean tries, @Nullable Look last) throws ServerException {
     return sql.on(node, connection -> stirring(connection, tries, last));
   }
@@ -150,9 +140,8 @@ final class FencedWriters {
   }
 
   /**
-   * Where the server does not tell of autovacuum, somebody has to be suspected twice in a row: a
-   * short run of it may have come and gone.
-   */
+ * Without the autovacuum counter, two consecutive suspicions are required.
+ */
   private static String since(@Nullable Look last, boolean autovacuum) {
     return STIRRING
         .replace(
@@ -163,7 +152,9 @@ final class FencedWriters {
         .replace("{autovacuum}", autovacuum ? AUTOVACUUM : "null::numeric");
   }
 
-  /** It waits as the server has everybody wait who does not say otherwise. */
+  /**
+ * Runs a test commit with the server-wide {@code synchronous_commit}.
+ */
   private static Tried tried(Connection connection) throws SQLException {
     String level = text(connection, "select " + ServerSettings.COMMIT);
     Tried tried = Tried.UNKNOWN;

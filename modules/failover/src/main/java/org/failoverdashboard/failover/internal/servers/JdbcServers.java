@@ -26,19 +26,17 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Does to a cluster's PostgreSQL servers, over SQL, what its failovers ask for: promotes a standby
- * and has it prove that it is the primary, and hands cuts to {@link Receivers}, what standbys
- * stream from to {@link Upstreams}, fences to {@link Fence}.
+ * Implements the node operations over JDBC. It handles promotion and test writes itself, and delegates the rest to {@link Receivers}, {@link Upstreams}, {@link Fence} and {@link Quiescence}.
  */
 public final class JdbcServers implements Servers {
-  /** Asking more often would take from a small machine what the promotion itself needs. */
+  /**
+ * Faster polling would slow down the promotion on a small host.
+ */
   private static final Duration POLL = Duration.ofMillis(3);
 
   /**
-   * As {@code ALTER SYSTEM} wrote it last. A session takes up a reload between two statements of
-   * its own choice, so what is in force in it may be older than the cut, or change under the
-   * questions.
-   */
+ * Reads {@code primary_conninfo} from the file, because the session may not have reloaded it yet.
+ */
   static final String UPSTREAM =
       """
       coalesce((select setting from pg_file_settings
@@ -46,19 +44,20 @@ public final class JdbcServers implements Servers {
                 order by seqno desc limit 1), current_setting('primary_conninfo'))\
       """;
 
-  /** Nothing, where it has an upstream again. */
+  /**
+ * Does nothing if the standby has been reattached.
+ */
   private static final String PROMOTE =
       "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM + " = ''";
 
-  /** Waits for whoever synchronises logical slots. */
+  /**
+ * The wait event for the shutdown of slot synchronization.
+ */
   private static final String AWAITS_SLOT_SYNC = "/ReplicationSlotsyncShutdown";
 
   /**
-   * A promotion waits for whoever synchronises logical slots, and before 17.10 and 18.4 he for the
-   * old primary's answer, for as long as TCP does (PostgreSQL's slotsync.c, {@code
-   * ShutDownSlotSync}). His process is a superuser's (signalfuncs.c, {@code pg_signal_backend});
-   * whoever called {@code pg_sync_replication_slots} has his own.
-   */
+ * Terminates slot synchronization. A promotion waits for it, and before 17.10 and 18.4 it waits for the former primary until TCP times out (PostgreSQL's slotsync.c, {@code ShutDownSlotSync}). Only a superuser can terminate the worker.
+ */
   private static final String END_SLOT_SYNC =
       """
       if i % 5 = 0 then
@@ -75,12 +74,8 @@ public final class JdbcServers implements Servers {
           .replace("{may}", Fence.MAY_BE_ENDED);
 
   /**
-   * Replay waits for sessions that still need what it would remove, for ever if {@code
-   * max_standby_streaming_delay} says so, and a promotion waits for replay (PostgreSQL manual,
-   * 26.4.2), as does a standby's turn towards another primary. Whoever is in a transaction may be
-   * the one, and whoever does not tell (27.2.3, {@code disabled}). Ours ends as well: it is in one
-   * itself.
-   */
+ * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity tracking may be the cause. The wait loop also ends, because it is a transaction itself.
+ */
   static final String END_CONFLICT =
       """
       if i % 10 = 0 then
@@ -140,7 +135,9 @@ public final class JdbcServers implements Servers {
     this(connections, knowledge::gone, knowledge::timeline, knowledge::heldBefore, senders, time);
   }
 
-  /** Where nothing was seen that a standby must still hold. */
+  /**
+ * Creates an instance without known minimum WAL positions.
+ */
   JdbcServers(
       NodeConnections connections,
       Predicate<Node> gone,
@@ -156,10 +153,10 @@ public final class JdbcServers implements Servers {
   }
 
   /**
-   * @param gone whether there is proof by now that nobody can use a node
-   * @param timelineSeen the highest timeline a node was ever seen on
-   * @param heldBefore the least that a standby must hold, by all that was seen of it
-   */
+ * @param gone whether a node is proven to be down
+ * @param timelineSeen the highest timeline observed on a node
+ * @param heldBefore the WAL position that a standby is known to have reached
+ */
   private JdbcServers(
       NodeConnections connections,
       Predicate<Node> gone,
@@ -177,7 +174,9 @@ public final class JdbcServers implements Servers {
     this.heldBefore = heldBefore;
   }
 
-  /** What they saw of a standby when they cut it spares its promotion a round trip. */
+  /**
+ * Holds state from the detach that saves the promotion a round trip.
+ */
   Receivers receivers() {
     return receivers;
   }
@@ -209,14 +208,13 @@ public final class JdbcServers implements Servers {
   }
 
   /**
-   * One round trip, when the promotion is as quick as it is. After the first nothing is changed any
-   * more: whoever was paused meanwhile may be wrong about who leads.
-   */
+ * Normally takes one round trip. Later ones do not repeat the promotion, because this instance may have lost the lease.
+ */
   @Override
   public Promoted promote(Node standby, Duration patience)
       throws ServerException, InterruptedException {
     if (!receivers.takeSeenWritable(standby)) {
-      // It was fenced or quiesced in an earlier life.
+      // It may still be fenced from its time as a primary.
       sql.on(standby, Fence::open);
     }
     Answer answer = sql.on(standby, connection -> promoted(connection, List.of(PROMOTE)));
@@ -226,11 +224,11 @@ public final class JdbcServers implements Servers {
       answer = sql.on(standby, connection -> promoted(connection, List.of()));
     }
     if (answer.refused()) {
-      throw new ServerException(false, standby.name() + " has an upstream again: not promoted");
+      throw new ServerException(false, standby.name() + " was not promoted because its primary_conninfo is set again");
     }
     if (answer.timeline() == 0) {
       throw new RecoveryException(
-          "%s is in recovery %d ms after it was told to leave it: %s"
+          "%s is still in recovery %d ms after the promotion request: %s"
               .formatted(
                   standby.name(),
                   patience.toMillis(),
@@ -330,10 +328,8 @@ public final class JdbcServers implements Servers {
   }
 
   /**
-   * Whether it is in recovery, asked when everything that was set before is in force: a server
-   * reads its settings anew before it has its sessions do the same (PostgreSQL's postmaster.c,
-   * {@code process_pm_reload_request}), and a session tells when it did.
-   */
+ * Checks for recovery after a reload has reached this session. The postmaster reloads before its sessions do (postmaster.c, {@code process_pm_reload_request}).
+ */
   private boolean recoversWithSettingsInForce(Node standby)
       throws ServerException, InterruptedException {
     String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));
@@ -347,7 +343,7 @@ public final class JdbcServers implements Servers {
       }
       time.sleep(POLL);
     }
-    throw new ServerException(false, standby.name() + " has not read its settings anew");
+    throw new ServerException(false, standby.name() + " did not reload its configuration");
   }
 
   @Override

@@ -17,22 +17,23 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** Statements on a node's server, in few round trips, with its errors told as a step tells them. */
+/**
+ * Runs SQL on a node in few round trips, and converts failures to {@link ServerException}.
+ */
 public final class NodeSql {
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
   /**
-   * Nobody can wait there: the language is not there (undefined_object), or what is replayed ended
-   * the wait of a standby (serialization_failure; PostgreSQL manual, 26.4.2).
-   */
+ * The server-side wait failed: PL/pgSQL is missing (undefined_object), or a recovery conflict cancelled it (serialization_failure).
+ */
   private static final Set<String> NO_WAIT = Set.of("42704", "40001");
 
   private final NodeConnections connections;
   private final Predicate<Node> gone;
 
   /**
-   * @param gone whether there is proof by now that nobody can use a node
-   */
+ * @param gone whether a node is proven to be down
+ */
   public NodeSql(NodeConnections connections, Predicate<Node> gone) {
     this.connections = connections;
     this.gone = gone;
@@ -47,14 +48,15 @@ public final class NodeSql {
   }
 
   /**
-   * Works on a connection of its own: the usual one may be waiting for a commit that comes through
-   * only once this is done.
-   */
+ * Uses a separate connection, because the control connection may be waiting for a commit that depends on this work.
+ */
   <T> T beside(Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.afresh(node, ANSWER, work));
   }
 
-  /** Works in another database than the program's. */
+  /**
+ * Runs the work in the given database.
+ */
   <T> T in(String database, Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.in(database, node, ANSWER, work));
   }
@@ -90,7 +92,9 @@ public final class NodeSql {
     }
   }
 
-  /** As it has to stand between the quotes of a literal. */
+  /**
+ * Escapes a value for use inside a string literal.
+ */
   static String escaped(Connection connection, String value) throws SQLException {
     return connection.unwrap(PGConnection.class).escapeLiteral(value);
   }
@@ -106,14 +110,9 @@ public final class NodeSql {
   }
 
   /**
-   * Runs several statements for the price of one round trip, and returns the first row of the last:
-   * the driver sends them all at once and the server answers one after the other (PostgreSQL
-   * manual, "Pipelining"). Between far regions the round trips are what a failover takes its time
-   * for.
-   *
-   * <p>They are one implicit transaction, but for a first one that no transaction may hold, such as
-   * {@code ALTER SYSTEM}: it takes effect by itself.
-   */
+ * Pipelines several statements in one round trip, and returns the first row of the last. Round trips dominate the failover time between distant regions.
+ * <p>The statements form one implicit transaction, except for a leading one such as {@code ALTER SYSTEM}, which commits by itself.
+ */
   static <T> T roundTrip(Connection connection, Row<T> reader, String... statements)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
@@ -122,7 +121,7 @@ public final class NodeSql {
         rows = statement.getMoreResults();
       }
       if (!rows) {
-        throw new SQLException("the last of several statements answered without a row");
+        throw new SQLException("the last statement returned no result set");
       }
       try (ResultSet answer = statement.getResultSet()) {
         answer.next();
@@ -132,9 +131,8 @@ public final class NodeSql {
   }
 
   /**
-   * Runs the first ones, waits, and reads the row; reads it at once where nobody can wait. All in
-   * one round trip, otherwise two.
-   */
+ * Runs the statements, waits on the server and reads the row. If the wait is not possible, reads the row in a second round trip.
+ */
   public static <T> T roundTripWaiting(
       Connection connection, Row<T> reader, List<String> first, String wait, String row)
       throws SQLException {
@@ -152,21 +150,16 @@ public final class NodeSql {
   }
 
   /**
-   * A statement that waits on the server until something holds, at most half a second: asking again
-   * and again from afar would cost a round trip each time.
-   */
+ * Builds a statement that waits up to 500 ms for a condition, which avoids polling over the network.
+ */
   static String waitUntil(String condition) {
     return waitUntil(condition, "null");
   }
 
   /**
-   * A wait on the server that does something each time before it looks. What is needed rarely
-   * stands in an {@code if} of its own there: a query is planned when it is first come to, which
-   * takes a millisecond.
-   *
-   * @param doing statements of PL/pgSQL; {@code found} tells in the condition whether the last one
-   *     had a row
-   */
+ * Builds a wait with an action before each check. Put rarely needed queries in their own {@code if}, because planning each costs a millisecond.
+ * @param doing PL/pgSQL statements; the condition may use {@code found}
+ */
   static String waitUntil(String condition, String doing) {
     return """
     do $$

@@ -42,18 +42,15 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Patroni by its REST API (its documentation, "Patroni REST API"): any of its members answers for
- * the whole cluster. Asked are the declared nodes of the cluster and nobody else: no redirect is
- * followed, and no proxy asked.
+ * A client for the Patroni REST API. Any member responds for the whole cluster. Requests go only to declared nodes, without redirects or proxies.
  */
 public final class PatroniRest implements Patroni {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration QUESTION = Duration.ofSeconds(5);
 
   /**
-   * It answers an order when that is through, or after twice its {@code loop_wait}, 20 s at least
-   * ({@code poll_failover_result} in its {@code patroni/api.py}).
-   */
+ * Patroni responds when the operation ends, or after twice its {@code loop_wait} and at least 20 s ({@code poll_failover_result} in {@code patroni/api.py}).
+ */
   private static final Duration ORDER = Duration.ofSeconds(90);
 
   private static final String CLUSTER = "/cluster";
@@ -62,7 +59,9 @@ public final class PatroniRest implements Patroni {
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
 
-  /** From here on it may have begun. */
+  /**
+ * With this status or higher, the operation may have started.
+ */
   private static final int BROKEN = 500;
 
   private static final int LONGEST_ANSWER = 1_000_000;
@@ -74,14 +73,15 @@ public final class PatroniRest implements Patroni {
 
   private sealed interface Heard {}
 
-  /** What one of them answered. */
+  /**
+ * A member's response.
+ */
   private record Answered(int status, String body) implements Heard {}
 
   /**
-   * Nobody answered.
-   *
-   * @param sent whether it may have been heard all the same
-   */
+ * No member responded.
+ * @param sent whether the request may have been received
+ */
   private record Unheard(boolean sent, String why) implements Heard {}
 
   public PatroniRest(Inventory inventory) {
@@ -109,10 +109,10 @@ public final class PatroniRest implements Patroni {
       List<Member> members = new ArrayList<>();
       said.path("members").forEach(member -> members.add(member(member)));
       return members.isEmpty()
-          ? PatroniCluster.silent("it names no members: " + shortened(body))
+          ? PatroniCluster.silent("the response lists no members: " + shortened(body))
           : new PatroniCluster(said.path("pause").asBoolean(), members, null);
     } catch (JsonProcessingException other) {
-      return PatroniCluster.silent("what answers there is no Patroni: " + shortened(body));
+      return PatroniCluster.silent("the response is not from Patroni: " + shortened(body));
     }
   }
 
@@ -128,7 +128,9 @@ public final class PatroniRest implements Patroni {
         isBarred(said.path("tags")));
   }
 
-  /** Its documentation, "Patroni configuration", tags: the one says the same as the other. */
+  /**
+ * Patroni treats a {@code failover_priority} of 0 or less like {@code nofailover}.
+ */
   private static boolean isBarred(JsonNode tags) {
     return tags.hasNonNull("nofailover")
         ? tags.path("nofailover").asBoolean()
@@ -136,10 +138,8 @@ public final class PatroniRest implements Patroni {
   }
 
   /**
-   * {@code POST /switchover}, and {@code POST /failover}, which wants a candidate alone. By that
-   * one whoever leads when it is read steps down: it is not for the host of a primary that is lost,
-   * which may read it when it is back.
-   */
+ * Sends {@code POST /switchover} or {@code POST /failover}. The latter demotes any current leader, so it is never sent to the failed primary's host, which could process it much later.
+ */
   @Override
   public Answer order(Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target)
       throws InterruptedException {
@@ -157,7 +157,9 @@ public final class PatroniRest implements Patroni {
             : ask(cluster, standbys(cluster, target), "POST", "/failover", body, ORDER));
   }
 
-  /** {@code PATCH /config}: as {@code patronictl pause} does it, and with null {@code resume}. */
+  /**
+ * Pauses or resumes Patroni through {@code PATCH /config}.
+ */
   public Answer pause(Cluster cluster, boolean paused) throws InterruptedException {
     Map<String, @Nullable Object> body = new HashMap<>();
     body.put("pause", paused ? Boolean.TRUE : null);
@@ -201,9 +203,8 @@ public final class PatroniRest implements Patroni {
   }
 
   /**
-   * Asks one after the other until somebody hears it. An order is never sent twice, and only to
-   * whoever has just answered a question: a host that stands still would read it later.
-   */
+ * Tries the nodes in turn. A change is sent only once, and only to a node that has just responded, because a frozen host would process it later.
+ */
   private Heard ask(
       Cluster cluster,
       List<Node> nodes,
@@ -216,15 +217,16 @@ public final class PatroniRest implements Patroni {
     try {
       api = inventory.patroni(cluster.id());
     } catch (MissingSecretException unreadable) {
-      return new Unheard(false, "its password: " + unreadable.getMessage());
+      return new Unheard(false, "cannot read the Patroni password: " + unreadable.getMessage());
     }
     if (api.isEmpty()) {
-      return new Unheard(false, "the cluster has no field patroni any more");
+      return new Unheard(false, "the cluster's patroni field is no longer set");
     }
     List<String> silent = new ArrayList<>();
     for (Node node : nodes) {
       if (body != null && !api.get().trusts(node)) {
-        silent.add(node.name() + ": the password was given before it was declared, give it anew");
+        silent.add(node.name() + ": the node was added after the Patroni password was saved; enter the password"
++ " again");
         continue;
       }
       if (body != null
@@ -294,21 +296,23 @@ public final class PatroniRest implements Patroni {
       return new Unheard(
           false, "no request can be made to " + node.address().host() + ": " + unfit.getMessage());
     } catch (HttpConnectTimeoutException | ConnectException nobody) {
-      return new Unheard(false, "nobody answers at " + api.of(node, ""));
+      return new Unheard(false, "cannot connect to " + api.of(node, ""));
     } catch (SSLException untrusted) {
       return new Unheard(
           false,
-          "its certificate is not trusted, or it speaks no TLS (FAILOVER_NODES_CA_FILE names who"
-              + " signs): "
+          "its certificate is not trusted, or it does not use TLS (set the CA in"
++ " FAILOVER_NODES_CA_FILE): "
               + untrusted.getMessage());
     } catch (HttpTimeoutException slow) {
-      return new Unheard(true, "no answer within " + patience.toSeconds() + " s");
+      return new Unheard(true, "no response within " + patience.toSeconds() + " s");
     } catch (IOException broken) {
       return new Unheard(true, "the connection failed: " + broken.getMessage());
     }
   }
 
-  /** Only what changes something needs it ("restapi" in its documentation's YAML settings). */
+  /**
+ * Patroni requires authentication only for changes.
+ */
   private static Optional<String> authorization(PatroniApi api) {
     if (api.user() == null) {
       return Optional.empty();
@@ -318,7 +322,9 @@ public final class PatroniRest implements Patroni {
         "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /** Made when it is first needed: most installations know no Patroni. */
+  /**
+ * Created lazily, because most installations do not use Patroni.
+ */
   private synchronized HttpClient client() throws IOException {
     HttpClient known = client;
     if (known == null) {
@@ -335,26 +341,30 @@ public final class PatroniRest implements Patroni {
     return known;
   }
 
-  /** Certificates are always checked: what is sent there is a password in plain text. */
+  /**
+ * Certificates are always verified, because requests carry a password.
+ */
   private SSLContext trusting() throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, Authorities.of(inventory.tls().authorities()).getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException unusable) {
-      throw new IOException("the authorities in FAILOVER_NODES_CA_FILE are unusable", unusable);
+      throw new IOException("cannot load the CA certificates in FAILOVER_NODES_CA_FILE", unusable);
     }
   }
 
-  /** Its own, which it sends as bare text; what its HTTP server says by itself is a page. */
+  /**
+ * Patroni's own messages are plain text. Other responses are reduced to their status.
+ */
   private static String words(Answered answered) {
     String said = answered.body().strip();
     String words =
         said.isEmpty() || said.startsWith("<") || said.startsWith("{")
-            ? "it answered " + answered.status()
+            ? "HTTP status " + answered.status()
             : shortened(said);
     return answered.status() == UNAUTHORIZED
-        ? words + "; it wants user and password: https://user:password@{host}:8008"
+        ? words + "; a user name and password are required: https://user:password@{host}:8008"
         : words;
   }
 

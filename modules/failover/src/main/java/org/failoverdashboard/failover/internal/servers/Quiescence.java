@@ -21,13 +21,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a primary's writers away for a switchover, and gives them back.
- *
- * <p>It is fenced ({@link Fence}), and every session is ended, again and again, until none is left.
- * Whom the fence does not hold could be stopped only by changes that the new primary would take
- * over: so he is looked for before any writer is touched, and subscriptions once more afterwards.
- * Whoever waits for nobody is held by being read-only alone, which any session may turn off: where
- * there are such, the primary is watched for a moment.
+ * Stops writes on a primary for a switchover, and allows them again on rollback.
+ * <p>It applies the {@link Fence} and terminates sessions until none is left. Settings that bypass the fence cause a refusal beforehand, because catalog changes would replicate to the new primary. If some sessions commit asynchronously, the primary is briefly monitored for further writes.
  */
 final class Quiescence {
   private static final Duration POLL = Duration.ofMillis(2);
@@ -37,9 +32,8 @@ final class Quiescence {
   private static final String END_SESSIONS = "select pg_terminate_backend(pid) " + OTHERS;
 
   /**
-   * Those that come meanwhile are ended too: clients come back within milliseconds, and stay. The
-   * worker of a subscription that was just disabled ends by itself.
-   */
+ * True when no client or apply worker is left. Clients reconnect within milliseconds.
+ */
   private static final String NOBODY =
       "not exists (select from pg_stat_activity where (%s) or %s)"
           .formatted(Fence.CLIENTS, Fence.APPLY_WORKERS);
@@ -48,10 +42,8 @@ final class Quiescence {
       NodeSql.waitUntil(NOBODY, "perform pg_terminate_backend(pid) " + OTHERS);
 
   /**
-   * A server reads its settings anew before it passes the word on to its sessions, ours too: once
-   * one is in force here, every session that begins later has it (PostgreSQL's postmaster.c,
-   * process_pm_reload_request). This one no session and no role can have its own way about.
-   */
+ * Once this session sees the setting, all new sessions do (postmaster.c, process_pm_reload_request). Roles and sessions cannot override it.
+ */
   private static final String IN_FORCE = "select current_setting('synchronous_standby_names')";
 
   private static final String QUIET =
@@ -60,25 +52,27 @@ final class Quiescence {
   private static final String UNHELD =
       """
       select coalesce(string_agg(why, '; '), '') from (
-        select 'sessions with the settings of ' || owner || ' write and wait for nobody: '
+        select 'sessions with the settings of ' || owner || ' bypass the fence: '
           || remedy as why
         from (%s) unheld
         union all
-        select 'subscription ' || subname || ' goes on taking in rows, which the new primary'
+        select 'subscription ' || subname || ' keeps applying rows, which the new primary'
           || ' would lack: ' || remedy || ' in database ' || datname
-          || ' before, and ENABLE it there afterwards'
+          || ' first, and ENABLE it on the new primary afterwards'
         from (%s) subscriptions
         union all
-        select 'the command that starts it says ' || name || ' = ' || setting
-          || ', before which no ALTER SYSTEM counts: take it out there, and restart the server'
-        from (%s) started where setting in ('off', 'local')) whoever
+        select 'its command line sets ' || name || ' = ' || setting
+          || ', which overrides ALTER SYSTEM: remove it and restart the server'
+        from (%s) started where setting in ('off', 'local')) causes
       """
           .formatted(
               WaitForNobody.UNHELD,
               WaitForNobody.EVERY_SUBSCRIPTION,
               ServerSettings.OF_COMMAND_LINE);
 
-  /** Sessions of those who wait for nobody, whatever the server says. */
+  /**
+ * Matches sessions whose role or database commits asynchronously.
+ */
   private static final String LOOSE =
       """
       from (%s) loose join pg_stat_activity on %s
@@ -86,17 +80,20 @@ final class Quiescence {
       """
           .formatted(WaitForNobody.LOOSE, Fence.CLIENTS);
 
-  /** How to have them wait; empty where there are none. */
+  /**
+ * Selects the statements that make those sessions synchronous.
+ */
   private static final String REMEDY =
       "select coalesce(string_agg(distinct remedy, '; '), '') " + LOOSE;
 
-  /** So long they are expected back: most come within milliseconds, and write at once. */
+  /**
+ * How long to wait for those sessions to reconnect and write.
+ */
   private static final Duration WATCH = Duration.ofSeconds(1);
 
   /**
-   * Whether they write, or are merely back. Another observer may have tried a write of its own; and
-   * where autovacuum runs, which writes too, it counts only if one of them is there.
-   */
+ * Whether those sessions write or have only reconnected. Allows for autovacuum and for one test commit by another instance.
+ */
   private static final String BACK =
       """
       select case
@@ -110,9 +107,8 @@ final class Quiescence {
           .formatted(CommitProbe.NEXT, LOOSE, LOOSE);
 
   /**
-   * A commit of our own that waits for the disk alone: everything before it is on the disk too, so
-   * that the walsenders send it. The end is read after it.
-   */
+ * A local commit that flushes all earlier WAL, so that the WAL senders send it.
+ */
   private static final List<String> COMMIT =
       List.of(
           "begin read write",
@@ -123,16 +119,14 @@ final class Quiescence {
   private static final String END_OF_WAL =
       "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT;
 
-  /** Whoever's host stood still meanwhile, clocks and all, cannot know by itself. */
-  private static final String RELEASED = "its writers were given back";
+  /**
+ * An instance whose host was frozen learns of a rollback only from the server.
+ */
+  private static final String RELEASED = "writes were enabled again";
 
   /**
-   * Who may have committed rows since, and waited for nobody: the standby that was cut meanwhile
-   * may lack them. A commit without any, as of {@code NOTIFY} or of an unlogged table, leaves a
-   * record of 40 bytes, or 48 where WAL is decoded (PostgreSQL's xact.c, {@code
-   * XactLogCommitRecord}). Autovacuum writes as well: while it is there, somebody has to look like
-   * a writer.
-   */
+ * Lists sessions that may have committed rows asynchronously since the quiesce. A commit without rows takes 40 bytes, or 48 with logical decoding (PostgreSQL's xact.c, {@code XactLogCommitRecord}). While autovacuum runs, a client must also show a writing statement.
+ */
   private static final String INSISTING =
       """
       select case
@@ -147,23 +141,24 @@ final class Quiescence {
         then (
           select coalesce(left(string_agg(distinct usename || coalesce(
                    ' (' || nullif(application_name, '') || ')', ''), ', '), 300),
-                 'who has left again')
+                 'none')
           from pg_stat_activity where %s) else '' end
       from (select count(*) as commits from (%s) committed) since
       """
           .formatted(Fence.CLIENTS, Fence.CLIENTS, CommitProbe.COMMITTED);
 
-  /** So long a switchover takes at most from there to the cut. */
+  /**
+ * The maximum time between the quiesce and the detach.
+ */
   private static final Duration SOON = Duration.ofSeconds(10);
 
   /**
-   * A primary whose writers were taken away.
-   *
-   * @param term of the switchover
-   * @param end of its WAL
-   * @param next {@link CommitProbe#NEXT} when that was read
-   * @param successor the standby that holds all of it; null until one does
-   */
+ * A quiesced primary.
+ * @param term the switchover's term
+ * @param end the end of its WAL
+ * @param next {@link CommitProbe#NEXT} at that position
+ * @param successor the standby that has caught up, or null
+ */
   private record Quiet(
       Node primary, long term, Lsn end, long next, long sinceNanos, @Nullable NodeId successor) {
     Quiet leftTo(Node standby) {
@@ -183,13 +178,9 @@ final class Quiescence {
   }
 
   /**
-   * Returns the end of everything that was ever acknowledged.
-   *
-   * <p>Where commits waited for nobody before, they begin to wait only when the checkpointer has
-   * taken the setting up, which it does not in the middle of a busy checkpoint (PostgreSQL's
-   * syncrep.c, SyncRepUpdateSyncStandbysDefined, and checkpointer.c, CheckpointWriteDelay). So one
-   * of our own has to be seen waiting first. It is on the disk by then, and so is all before it.
-   */
+ * Returns a WAL position that covers every acknowledged commit.
+ * <p>On an asynchronous primary, commits start waiting only after the checkpointer has reloaded, which a busy checkpoint delays (PostgreSQL's syncrep.c, SyncRepUpdateSyncStandbysDefined). A test commit must therefore be seen waiting first.
+ */
   Lsn quiesce(Node primary, long term, Duration patience)
       throws ServerException, InterruptedException {
     if (isStillQuiet(primary, term)) {
@@ -214,7 +205,7 @@ final class Quiescence {
     long deadline = time.nanoTime() + patience.toNanos();
     while (time.nanoTime() - deadline < 0) {
       List<String> next = first;
-      // Whoever comes once the settings are in force has them.
+      // Sessions that start after the reload have the new settings.
       quiet = quiet || sql.on(primary, connection -> isQuiet(connection, term, next));
       first = List.of(END_SESSIONS);
       if (quiet) {
@@ -251,8 +242,8 @@ final class Quiescence {
   }
 
   /**
-   * @param remedy how to have those wait who were signed in before and waited for nobody
-   */
+ * @param remedy the statements that make the affected sessions synchronous
+ */
   private void refuseInsisting(Node primary, String remedy)
       throws ServerException, InterruptedException {
     String before = sql.on(primary, connection -> text(connection, "select " + CommitProbe.NEXT));
@@ -265,15 +256,14 @@ final class Quiescence {
     if (back.equals("writes")) {
       throw new ServerException(
           false,
-          "somebody goes on writing on %s, read-only as it is, and may wait for nobody: %s before"
+          "a client keeps writing on %s despite read-only mode and may commit asynchronously: run %s first"
               .formatted(primary.name(), remedy));
     }
   }
 
   /**
-   * Whether it is still quiet a moment after its settings were found in force: sessions may be
-   * back.
-   */
+ * Rechecks a quiesced primary, because sessions may have reconnected.
+ */
   private boolean isStillQuiet(Node primary, long term) throws ServerException {
     Quiet before = quiet;
     return before != null
@@ -289,7 +279,7 @@ final class Quiescence {
         connection,
         row -> {
           if (row.getBoolean(3)) {
-            throw new SQLException("a subscription was enabled meanwhile, and takes in rows");
+            throw new SQLException("a subscription was enabled during the switchover and is applying rows");
           }
           return WaitForNobody.isOf(row.getString(1), term) && row.getBoolean(2);
         },
@@ -317,7 +307,9 @@ final class Quiescence {
                 statements));
   }
 
-  /** Returns how far the standby has flushed WAL: when that is up to there, or after that time. */
+  /**
+ * Waits for the position or the timeout, and returns the standby's flush position.
+ */
   Lsn catchUp(Node standby, Lsn position, Duration patience)
       throws ServerException, InterruptedException {
     String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
@@ -335,9 +327,8 @@ final class Quiescence {
   }
 
   /**
-   * Begins to look whether somebody insists on the primary whose place that standby is about to
-   * take, and is acknowledged. Asks nobody where it is to take nobody's.
-   */
+ * Starts checking the quiesced primary for acknowledged writes, if this standby is the switchover target.
+ */
   Together.Pending<String> lookBesideCutOf(Node standby) {
     Quiet left = quiet;
     if (left == null
@@ -356,7 +347,9 @@ final class Quiescence {
         primary -> sql.on(primary, connection -> text(connection, question)));
   }
 
-  /** A primary that does not answer any more acknowledges nobody. */
+  /**
+ * An unresponsive primary does not cause a refusal.
+ */
   static void refuseInsisting(Map<Node, String> looked) throws ServerException {
     for (Map.Entry<Node, String> primary : looked.entrySet()) {
       if (primary.getValue().equals(RELEASED)) {
@@ -365,9 +358,10 @@ final class Quiescence {
       if (!primary.getValue().isEmpty()) {
         throw new ServerException(
             false,
-            ("somebody goes on writing on %s, read-only as it is, and waits for nobody (there now:"
-                    + " %s): have his program turn off neither default_transaction_read_only nor"
-                    + " synchronous_commit, as by PGOPTIONS, or stop it before")
+            ("a client keeps writing on %s despite read-only mode and commits"
++ " asynchronously (connected: %s). Stop the client first, or keep it from"
++ " turning off default_transaction_read_only and synchronous_commit, for"
++ " example through PGOPTIONS")
                 .formatted(primary.getKey().name(), primary.getValue()));
       }
     }
@@ -382,7 +376,9 @@ final class Quiescence {
         "select pg_last_wal_receive_lsn()::text");
   }
 
-  /** Takes back what {@link #quiesce} did in that term; does nothing where it did not. */
+  /**
+ * Reverts {@link #quiesce} if it was applied in this term.
+ */
   void release(Node primary, long term) throws ServerException {
     quiet = null;
     sql.on(

@@ -28,11 +28,12 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the WAL receivers of standbys, and reads where they stand then. {@link Upstreams} has them
- * stream again.
+ * Stops the WAL receivers of standbys and reads their final positions. {@link Upstreams} reattaches them.
  */
 final class Receivers {
-  /** Asking more often would take from a small machine what the promotion itself needs. */
+  /**
+ * Faster polling would slow down the promotion on a small host.
+ */
   private static final Duration POLL = Duration.ofMillis(3);
 
   /** A receiver that is only connecting is not in {@code pg_stat_wal_receiver} yet. */
@@ -40,11 +41,8 @@ final class Receivers {
       "exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')";
 
   /**
-   * Its startup process has replayed what is on its disk, and knows that its archive has no more:
-   * it asks for that as soon as its receiver has ended (PostgreSQL's xlogrecovery.c, {@code
-   * WaitForWALToBecomeAvailable}). A promotion would have to wait for an ordinary fetch too; one
-   * that takes longer than these 200 ms is told apart from it.
-   */
+ * True when the local WAL is replayed and the archive has no more (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}). An archive fetch is awaited for 200 ms, and then counts as slow.
+ */
   private static final String SETTLED =
       """
       (select coalesce(
@@ -69,7 +67,9 @@ final class Receivers {
           """
               .formatted(RECEIVES));
 
-  /** The processes that send to receivers of these names, and how many of them were told to end. */
+  /**
+ * Terminates the WAL senders for these standby names, and returns their PIDs.
+ */
   private static final String END_SENDERS =
       """
       select coalesce(string_agg(pid::text, ', '), ''),
@@ -82,9 +82,8 @@ final class Receivers {
   private static final String FORBIDDEN = "42501";
 
   /**
-   * For so many milliseconds its startup process may sleep now, which ends no receiver meanwhile
-   * (PostgreSQL's xlogrecovery.c, {@code recoveryApplyDelay}).
-   */
+ * The current apply delay in milliseconds, during which the startup process does not stop the receiver (xlogrecovery.c, {@code recoveryApplyDelay}).
+ */
   private static final String SLEEPS =
       """
       case when current_setting('recovery_min_apply_delay') <> '0'
@@ -147,10 +146,8 @@ final class Receivers {
   }
 
   /**
-   * One round trip, when the receiver ends as quickly as it does. One that still replays its own
-   * WAL is waited for as well, and told as such if it does not come to its end. One that sleeps for
-   * longer, or is paused, is not waited for: its receiver goes on until then.
-   */
+ * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for a paused standby or a long apply delay, whose receiver keeps running.
+ */
   Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException {
     Cut cut =
         sql.on(
@@ -231,9 +228,8 @@ final class Receivers {
   }
 
   /**
-   * For standbys that were cut, and whose replay does not ask for more WAL: only then would they
-   * end their receivers themselves, and start others.
-   */
+ * Disconnects detached standbys whose blocked replay keeps their receivers running.
+ */
   int endSenders(Node primary, Collection<String> names) throws ServerException {
     String senders = sql.on(primary, connection -> endSenders(connection, names));
     if (senders.isEmpty()) {
@@ -253,7 +249,7 @@ final class Receivers {
     if (!ended) {
       throw new ServerException(
           false,
-          "%s goes on sending WAL to %s, whose replay is held up, and which could not follow another primary then: let it replay before, or stream by a role that is no superuser"
+          "%s is still sending WAL to %s, whose replay is blocked and which may be unable to follow the new primary. Let replay catch up first, or use a replication role that is not a superuser"
               .formatted(primary.name(), String.join(", ", names)));
     }
     return senders.split(",").length;
@@ -268,7 +264,9 @@ final class Receivers {
     return text(connection, END_SENDERS.replace("{names}", String.join(", ", literals)));
   }
 
-  /** Only looks: after another reload it would ask its archive for the same files again. */
+  /**
+ * Does not reload, because that would repeat the archive requests.
+ */
   Reading settled(Node standby, Duration patience) throws ServerException, InterruptedException {
     long deadline = time.nanoTime() + patience.toNanos();
     Cut cut = sql.on(standby, Receivers::read);
@@ -280,9 +278,8 @@ final class Receivers {
   }
 
   /**
-   * Whether it was cut and not fenced then; told once, since what was seen before another life of
-   * the node means nothing.
-   */
+ * Whether the standby was unfenced when it was detached. The result is consumed, so that it cannot become stale.
+ */
   boolean takeSeenWritable(Node standby) {
     return seenWritable.remove(standby.id());
   }
@@ -297,7 +294,9 @@ final class Receivers {
       Recovery recovery,
       Duration sleeps,
       @Nullable HostPort from) {
-    /** Nothing that it tells will change by waiting. */
+    /**
+ * Whether further waiting would change nothing.
+ */
     boolean settled() {
       return !inRecovery || (!receiving && recovery.complete());
     }
@@ -315,7 +314,9 @@ final class Receivers {
     }
   }
 
-  /** The standby is cut by then, so it has to be read, if with less in it. */
+  /**
+ * The standby is already detached, so it must be read even without this privilege.
+ */
   private static boolean isOfTheFiles(SQLException failure) {
     return FORBIDDEN.equals(failure.getSQLState())
         && String.valueOf(failure.getMessage()).contains("pg_ls_waldir");

@@ -19,21 +19,22 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The admin's command that makes an old primary a standby again, on its host: a template split at
- * white space and run without a shell. docs/rejoin.md names what its words may hold.
- *
- * <p>Invariant: it has ended when its process has. Whatever that left running, as {@code pg_ctl
- * start} without {@code -l} leaves the server, may hold its output open for ever.
+ * Runs the configured command that rejoins a former primary as a standby. The template is split at whitespace and run without a shell; docs/rejoin.md lists its placeholders.
+ * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps its output open.
  */
 public final class RejoinCommand {
   private static final String STANDBY_NAME = "{application_name}";
   private static final int OUTPUT_LIMIT = 2_000;
   private static final Duration LOOK = Duration.ofMillis(50);
 
-  /** One word to any shell. By ssh there is one on the other side, which reads the words again. */
+  /**
+ * Matches a value that is safe for a shell, because ssh passes arguments to one.
+ */
   private static final Pattern PLAIN = Pattern.compile("\\w[\\w./:@%+=,-]*");
 
-  /** For a command to clean up after itself, once it was told to end. */
+  /**
+ * Time for a terminated command to clean up.
+ */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final List<String> template;
@@ -41,8 +42,8 @@ public final class RejoinCommand {
   private final Time time;
 
   /**
-   * @param limit a command that has not ended after so long is stopped
-   */
+ * @param limit the timeout of the command
+ */
   public RejoinCommand(String template, Duration limit, Time time) {
     this.template = Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
@@ -64,11 +65,13 @@ public final class RejoinCommand {
       return run(cluster, node, primary, applicationName);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();
-      return new Result(false, "stopped, since this observer stops");
+      return new Result(false, "stopped because this instance is shutting down");
     }
   }
 
-  /** Whether such a command learns by which name the node has to stream. */
+  /**
+ * Whether the template passes the standby's application name.
+ */
   public static boolean isToldNames(String template) {
     return template.contains(STANDBY_NAME);
   }
@@ -114,7 +117,7 @@ public final class RejoinCommand {
       process.getOutputStream().close();
       return await(process);
     } catch (IOException notStarted) {
-      return new Result(false, "the command does not start: " + notStarted.getMessage());
+      return new Result(false, "cannot start the command: " + notStarted.getMessage());
     }
   }
 
@@ -126,7 +129,7 @@ public final class RejoinCommand {
         readWhatIsThere(process.getInputStream(), printed);
         if (time.nanoTime() - begun >= limit.toNanos()) {
           stop(process);
-          return new Result(false, "stopped, since it had not ended after " + limit);
+          return new Result(false, "timed out after " + limit);
         }
       }
     } catch (InterruptedException stopped) {
@@ -137,7 +140,9 @@ public final class RejoinCommand {
     return new Result(process.exitValue() == 0, printed.toString(StandardCharsets.UTF_8).strip());
   }
 
-  /** Keeps the beginning and drops the rest, so that nobody waits who prints. */
+  /**
+ * Keeps the start of the output and drains the rest, so that the command never blocks.
+ */
   private static void readWhatIsThere(InputStream output, ByteArrayOutputStream printed)
       throws IOException {
     int there = output.available();
@@ -147,7 +152,9 @@ public final class RejoinCommand {
     }
   }
 
-  /** With all that it started: a copy that went on would meet that of the next try. */
+  /**
+ * Also stops child processes, which would interfere with the next attempt.
+ */
   private void stop(Process process) throws InterruptedException {
     List<ProcessHandle> all =
         Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();

@@ -16,22 +16,13 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Keeps old primaries from feeding standbys. A server writes WAL of its own as soon as it starts
- * after a crash (PostgreSQL's xlog.c, {@code PerformRecoveryXLogAction}); a standby that takes it
- * in is past the point at which the new primary began, and cannot follow that one any more.
- *
- * <p>No setting stops a server from sending, but it has places for {@code max_wal_senders}
- * receivers only (PostgreSQL's proc.c, {@code InitProcess}): they are taken by sessions that stream
- * nothing. Nothing is changed on the server, and the places are free again when it or this observer
- * ends. Where the program's user has no REPLICATION, or may open few sessions, it feeds whoever
- * comes.
+ * Prevents standbys from streaming from a former primary. A restarted server writes WAL at once (PostgreSQL's xlog.c, {@code PerformRecoveryXLogAction}), and a standby that receives it can no longer follow the new primary.
+ * <p>No reloadable setting disables sending, so idle connections occupy all {@code max_wal_senders} slots until the server or this instance stops. This requires the REPLICATION attribute and a sufficient connection limit.
  */
 public final class Senders {
   /**
-   * How many places are left to be taken, with those of receivers that are ended. Whoever decodes
-   * WAL on a logical slot keeps its place: it may yet get what was written before. Where the number
-   * of the program's sessions is limited, half of them are left to its observers.
-   */
+ * Terminates physical WAL senders and counts the slots to occupy. Logical senders may still deliver earlier changes, and are kept. Half of the role's connection limit stays free for monitoring.
+ */
   private static final String END_RECEIVERS =
       """
       with me as (
@@ -51,7 +42,9 @@ public final class Senders {
       """
           .formatted(Fence.MAY_BE_ENDED);
 
-  /** By whatever observer they were taken: it may be gone, and its sessions not noticed yet. */
+  /**
+ * Terminates the blocking connections of all instances, including failed ones.
+ */
   private static final String END_OWN =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity
@@ -59,7 +52,9 @@ public final class Senders {
         and application_name = 'failover-dashboard'
       """;
 
-  /** The places of one server. */
+  /**
+ * The blocking connections to one server.
+ */
   private static final class Places {
     private final List<Connection> taken = new ArrayList<>();
     private boolean left;
@@ -78,7 +73,7 @@ public final class Senders {
         try {
           place.close();
         } catch (SQLException gone) {
-          // The server has ended, and all places with it.
+          // The connection ended with the server.
         }
       }
     }
@@ -96,9 +91,8 @@ public final class Senders {
   }
 
   /**
-   * Begins to end its receivers and to take every place, and returns at once. To be repeated: some
-   * receiver may have come back before.
-   */
+ * Starts blocking the node's WAL senders in the background. Callers repeat this, because a standby may reconnect first.
+ */
   void take(Node node) {
     Places own = places.computeIfAbsent(node.id(), id -> new Places());
     threads.newThread(() -> takeAll(node, own)).start();
@@ -111,11 +105,13 @@ public final class Senders {
         threads.newThread(() -> takeOne(node, own)).start();
       }
     } catch (ServerException notNow) {
-      // It is tried again as long as the node stands fenced.
+      // Retried while the node is fenced.
     }
   }
 
-  /** Begins to free the places of a server that is to feed standbys again, and returns at once. */
+  /**
+ * Starts unblocking the node's WAL senders in the background.
+ */
   void free(Node node) {
     threads.newThread(() -> freeAll(node)).start();
   }
@@ -124,7 +120,7 @@ public final class Senders {
     try {
       sql.on(node, Senders::endOwn);
     } catch (ServerException notNow) {
-      // The server notices soon that their observer is gone.
+      // The server soon drops the connections of a failed instance by itself.
     }
   }
 
@@ -146,11 +142,13 @@ public final class Senders {
     try {
       own.add(connections.asReceiver(node));
     } catch (SQLException refused) {
-      // Some receiver was quicker, and is ended the next time.
+      // A standby connected first, and is disconnected in the next round.
     }
   }
 
-  /** Gives back the places of all other servers. */
+  /**
+ * Closes the blocking connections to all other nodes.
+ */
   void leaveAllBut(Set<NodeId> nodes) {
     for (NodeId node : places.keySet()) {
       if (!nodes.contains(node)) {

@@ -27,24 +27,24 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Keeps the replication slots of every cluster as {@link SlotRules} want them, while its primary
- * takes writes and nobody has paused it: also while commits wait for a standby, which may lack
- * nothing but its slot. A failover makes the slots it needs itself.
- *
- * <p>Notes on the same round what each standby streams from: whoever was cut does not know it any
- * more.
+ * Maintains the replication slots of each cluster according to {@link SlotRules}. It runs while the primary accepts writes and the cluster is not paused, including while commits wait for a standby that may lack its slot.
+ * <p>It also stores each standby's upstream, which a detach erases.
  */
 public final class SlotKeeper {
   private static final Logger LOG = System.getLogger(SlotKeeper.class.getName());
 
-  /** Something that each node said of itself when it answered last. */
+  /**
+ * Stores the last known value of one setting per node.
+ */
   public interface Notes {
     Map<NodeId, String> read() throws SQLException;
 
     void note(NodeId node, String said) throws SQLException;
   }
 
-  /** A slot on a server, as what was said of it last. */
+  /**
+ * A slot for which a warning was emitted.
+ */
   private record Warned(NodeId on, String slot) {}
 
   private final SlotAccess slots;
@@ -58,9 +58,9 @@ public final class SlotKeeper {
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param names by which slot each node streams
-   * @param upstreams from whom, and how
-   */
+ * @param names each node's slot name
+ * @param upstreams each node's {@code primary_conninfo}
+ */
   public SlotKeeper(
       SlotAccess slots,
       Notes names,
@@ -80,9 +80,12 @@ public final class SlotKeeper {
     this.emitter = emitter;
   }
 
-  /** Done every half minute or so; returns when every server was seen to that answers. */
+  /**
+ * Reconciles the slots of all reachable servers. Runs about every 30 seconds.
+ */
   public void tend() throws SQLException {
-    // Each observer remembers it, should the control database be lost with the one that leads.
+    // Every instance caches these, in case the control database fails together with the
+// leader.
     Map<NodeId, String> feeding = upstreams.read();
     if (!leadership.leading()) {
       return;
@@ -138,7 +141,9 @@ public final class SlotKeeper {
     }
   }
 
-  /** Compared with what is stored each time: the control database may have gone back. */
+  /**
+ * Always compares with the stored value, because the control database may have been restored.
+ */
   private static Map<NodeId, String> noted(
       Collection<SlotServer> servers,
       Function<SlotServer, String> said,
@@ -157,7 +162,9 @@ public final class SlotKeeper {
     return all;
   }
 
-  /** What was warned of and has ended is told again when it comes back. */
+  /**
+ * Forgets resolved warnings, so that a recurrence is reported.
+ */
   private void forgetSettled(Collection<SlotServer> servers, List<SlotTask> tasks) {
     List<NodeId> asked = servers.stream().map(server -> server.node().id()).toList();
     List<Warned> still = new ArrayList<>();
@@ -169,7 +176,9 @@ public final class SlotKeeper {
     warned.removeIf(before -> asked.contains(before.on()) && !still.contains(before));
   }
 
-  /** Whoever lost the lead meanwhile leaves the rest to the one that leads. */
+  /**
+ * Skips the task if this instance has lost leadership.
+ */
   private void carryOut(Cluster cluster, SlotTask task) {
     if (!leadership.leading()) {
       return;
@@ -187,12 +196,12 @@ public final class SlotKeeper {
     switch (task) {
       case SlotTask.Create create -> {
         String reason =
-            "%s now keeps WAL for %s, should that one have to stream from it"
+            "%s now retains WAL in case %s has to stream from it"
                 .formatted(create.on().name(), create.reader().name());
         write(cluster, "node.slot_created", task, reason);
       }
       case SlotTask.Renew renew ->
-          write(cluster, "node.slot_created", task, "made anew, since " + renew.reason());
+          write(cluster, "node.slot_created", task, "recreated because " + renew.reason());
       case SlotTask.Drop drop -> write(cluster, "node.slot_dropped", task, drop.reason());
       case SlotTask.Warn warn -> {
         if (warned.add(new Warned(warn.on().id(), warn.slot()))) {

@@ -8,7 +8,9 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** By which replication slot each node streams, or did when it answered last. */
+/**
+ * Stores each node's last known replication slot name in the control database.
+ */
 public final class SlotRows implements SlotKeeper.Notes {
   private static final String NOTE =
       """

@@ -22,10 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes the physical replication slots of servers. */
 public final class Slots implements SlotKeeper.SlotAccess {
   /**
-   * A standby's own WAL ends where it has received, or replayed from elsewhere. What it streams
-   * from is a row of {@code pg_settings} only for those who may read it (guc_funcs.c, {@code
-   * ConfigOptionIsVisible}).
-   */
+ * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code primary_conninfo} without the privilege to read it.
+ */
   private static final String SERVER =
       """
       select pg_is_in_recovery(), current_setting('primary_slot_name'),
@@ -41,11 +39,8 @@ public final class Slots implements SlotKeeper.SlotAccess {
       """;
 
   /**
-   * Whether the slot {@code s} keeps neither WAL nor rows any more. Before 18 a standby may stream
-   * by it again, and then it is shown as merely unreserved (slotfuncs.c, {@code
-   * pg_get_replication_slots}). 16 does not tell the reason, but how much WAL is left: none for one
-   * that is unreserved indeed. Until 15 it is whole again once a standby streams by it.
-   */
+ * Whether slot {@code s} is invalidated. Before version 18, a standby can reuse such a slot, which then shows as unreserved (slotfuncs.c, {@code pg_get_replication_slots}). Version 16 reports no reason, so {@code safe_wal_size} distinguishes the cases. Up to version 15, reuse makes the slot valid again.
+ */
   public static final String INVALIDATED =
       """
       (coalesce(s.wal_status, '') = 'lost' or to_jsonb(s) ->> 'invalidation_reason' is not null
@@ -72,9 +67,8 @@ public final class Slots implements SlotKeeper.SlotAccess {
       """;
 
   /**
-   * Never backwards, and never one by which somebody streams. A server that was promoted goes on
-   * telling where its replay ended (PostgreSQL manual, 9.28.4): that holds nothing back there.
-   */
+ * Advances only inactive slots, and only forwards. The replay position limits the target only during recovery (PostgreSQL manual, 9.28.4).
+ */
   private static final String ADVANCE =
       """
       select pg_replication_slot_advance(slot_name, target)
@@ -92,10 +86,8 @@ public final class Slots implements SlotKeeper.SlotAccess {
   private static final String DROP_LOST = DROP + " and " + INVALIDATED;
 
   /**
-   * Whoever streams by an invalidated slot begins anew, and finds another. Not the only ones that
-   * commits wait for: their archive may hold them up on the way (xlogrecovery.c, {@code
-   * WaitForWALToBecomeAvailable}).
-   */
+ * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+ */
   private static final String END_READER =
       """
       with sync as (
@@ -118,7 +110,9 @@ public final class Slots implements SlotKeeper.SlotAccess {
   private static final String IS_FREE =
       "not exists (select from pg_replication_slots where slot_name = '{slot}' and active)";
 
-  /** At once: who comes in between and finds none waits for seconds before it tries again. */
+  /**
+ * Uses one statement, because a standby that finds no slot waits seconds before it retries.
+ */
   private static final String RENEW =
       """
       with dropped as materialized (
@@ -204,7 +198,9 @@ public final class Slots implements SlotKeeper.SlotAccess {
         RENEW.replace("{slot}", slot));
   }
 
-  /** Makes sure that somebody can stream by it at once. */
+  /**
+ * Ensures that the slot exists and is valid.
+ */
   static boolean ensure(Connection connection, String slot) throws SQLException {
     return asked(connection, DROP_LOST, slot) | asked(connection, CREATE, slot, slot);
   }

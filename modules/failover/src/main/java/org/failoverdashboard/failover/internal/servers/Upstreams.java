@@ -29,8 +29,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.postgresql.util.PSQLException;
 
 /**
- * What standbys stream from, their {@code primary_conninfo}: reads it before a cut, and afterwards
- * turns it towards another primary or puts it back.
+ * Reads, repoints and restores the {@code primary_conninfo} of standbys.
  */
 final class Upstreams {
   private static final Logger LOG = System.getLogger(Upstreams.class.getName());
@@ -38,11 +37,8 @@ final class Upstreams {
   private static final Duration ASK_AGAIN = Duration.ofMillis(20);
 
   /**
-   * {@code pg_stat_wal_receiver} shows one as streaming as soon as it is connected, also if it is
-   * refused then. Only one that was let in waits for WAL, or writes it (walreceiver.c, {@code
-   * WalReceiverMain}; PostgreSQL manual, 27.2.3 "pg_stat_activity"). While it is busy it shows no
-   * wait; then the times of a message tell, which are one and the same before the first.
-   */
+ * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An accepted one waits for WAL, writes it, or has differing message timestamps.
+ */
   private static final String LET_IN =
       """
       (exists (
@@ -53,8 +49,8 @@ final class Upstreams {
       """;
 
   /**
-   * Of all signs of those who manage servers this one is told at once, and there within seconds.
-   */
+ * Detects Patroni by its sessions, which appear within seconds and are cheap to query.
+ */
   private static final String MANAGER =
       """
       coalesce((select 'Patroni' from pg_stat_get_activity(null)
@@ -69,9 +65,8 @@ final class Upstreams {
   private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
 
   /**
-   * {@link #UPSTREAM} with what no session sees change, and a server takes milliseconds to tell.
-   * The command line goes before {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
-   */
+ * {@link #UPSTREAM} plus slower checks that are needed once per session. The command line overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
+ */
   private static final String FIRST_UPSTREAM =
       """
       select current_setting('primary_conninfo'), {manager},
@@ -81,7 +76,9 @@ final class Upstreams {
       """
           .replace("{manager}", MANAGER);
 
-  /** In the loop of {@link NodeSql#waitUntil}, now and then. */
+  /**
+ * Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait.
+ */
   private static final String END_RETRY_WAIT =
       """
       if i in (10, 20, 40, 80, 200) then
@@ -94,13 +91,17 @@ final class Upstreams {
 
   private static final String STREAMS = "streams";
 
-  /** An old primary that came back a moment ago: it is fenced as soon as nobody waits for it. */
+  /**
+ * The node is a returned former primary, which is fenced separately.
+ */
   private static final String PRIMARY = "primary";
 
   /** Its replay waits for sessions of clients. */
   private static final String HELD_UP = "held up";
 
-  /** Another may yet come and confirm a commit that has not waited for so long. */
+  /**
+ * Ignores short waits, which another standby may still end.
+ */
   private static final String AWAITED =
       """
       select case when exists (
@@ -109,7 +110,9 @@ final class Upstreams {
         then current_setting('synchronous_standby_names') else '' end
       """;
 
-  /** As a receiver is called that its upstream does not name (walreceiver.c). */
+  /**
+ * The default application name of a WAL receiver (walreceiver.c).
+ */
   private static final String USUAL_NAME =
       "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
 
@@ -117,14 +120,13 @@ final class Upstreams {
   private static final String FORBIDDEN = "42501";
 
   /**
-   * As a server refuses a slot: to whom has not the right; where all that it has room for are in
-   * use, configuration_limit_exceeded; and where it has room for none,
-   * object_not_in_prerequisite_state (slot.c, {@code ReplicationSlotCreate} and {@code
-   * CheckSlotRequirements}).
-   */
+ * The errors for a slot that cannot be created: no privilege, all slots in use, or slots disabled (slot.c, {@code ReplicationSlotCreate} and {@code CheckSlotRequirements}).
+ */
   private static final Set<String> GIVES_NO_SLOT = Set.of(FORBIDDEN, "53400", "55000");
 
-  /** By whom a slot is in use, as its sender shows it. */
+  /**
+ * Selects the current user of a slot.
+ */
   private static final String READER =
       """
       select coalesce((
@@ -137,7 +139,9 @@ final class Upstreams {
   private final Receivers receivers;
   private final Time time;
 
-  /** The system identifier of the server that a session is on, where a cut can be made. */
+  /**
+ * Caches the system identifier per connection.
+ */
   private final Map<Connection, String> databases =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -147,7 +151,9 @@ final class Upstreams {
     this.time = time;
   }
 
-  /** Nobody is cut whose upstream could not be turned towards another primary afterwards. */
+  /**
+ * Rejects an unparsable upstream, which could not be repointed after the detach.
+ */
   Servers.Upstream upstream(Node standby) throws ServerException {
     Servers.Upstream upstream = sql.on(standby, this::upstream);
     read(standby, upstream.connection());
@@ -155,14 +161,13 @@ final class Upstreams {
   }
 
   /**
-   * A standby that takes up no changed setting cannot be cut: it would go back to its primary, and
-   * nobody could promote it.
-   */
+ * A standby that cannot reload its configuration cannot be detached.
+ */
   private static void requireReadable(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(UNREAD)) {
       if (row.next()) {
-        throw new SQLException("it takes up no changed setting: see " + row.getString(1));
+        throw new SQLException("cannot reload the configuration: see " + row.getString(1));
       }
     } catch (SQLException failed) {
       if (!FORBIDDEN.equals(failed.getSQLState())) {
@@ -184,7 +189,7 @@ final class Upstreams {
         ResultSet row = statement.executeQuery(FIRST_UPSTREAM)) {
       if (!row.next()) {
         throw new SQLException(
-            "its primary_conninfo comes from the command that starts it, and cannot be changed");
+            "its primary_conninfo is set on the command line and cannot be changed");
       }
       databases.put(connection, row.getString(3));
       return new Servers.Upstream(row.getString(1), row.getString(3), row.getString(2));
@@ -201,9 +206,8 @@ final class Upstreams {
   }
 
   /**
-   * Sessions that hold its replay up, and so its turn, are ended only where commits of the new
-   * primary wait for it: a report goes on otherwise, and the standby comes later.
-   */
+ * Repoints a standby. Sessions that block its replay are terminated only if the new primary's commits wait for it.
+ */
   void follow(Node standby, String upstream, Node primary, int after, Duration patience)
       throws ServerException, InterruptedException {
     String towards = towards(upstream, standby, primary);
@@ -257,15 +261,14 @@ final class Upstreams {
   private static String towards(String upstream, Node standby, Node primary)
       throws ServerException {
     if (upstream.isEmpty()) {
-      throw new ServerException(false, standby.name() + " had no primary_conninfo to go by");
+      throw new ServerException(false, standby.name() + " has no known primary_conninfo to repoint");
     }
     return read(standby, upstream).to(primary.replicationAddress()).format();
   }
 
   /**
-   * Whoever streams by a slot that does not exist waits for ever, and commits may wait for it.
-   * Where the new primary gives none, the standby streams without.
-   */
+ * A standby cannot stream from a missing slot. If the slot cannot be created, it streams without one.
+ */
   private void ensureSlot(Node standby, String slot, Node primary) throws ServerException {
     try {
       makeSlot(slot, primary);
@@ -281,7 +284,9 @@ final class Upstreams {
     }
   }
 
-  /** A new primary may have no place left for another session. */
+  /**
+ * Falls back to the control connection, because the new primary may have no free connection.
+ */
   private void makeSlot(String slot, Node primary) throws ServerException {
     try {
       sql.beside(primary, connection -> Slots.ensure(connection, slot));
@@ -294,12 +299,9 @@ final class Upstreams {
   }
 
   /**
-   * Two standbys may have streamed by slots of one name, each from a server of its own. Only the
-   * receiver of the second is told that the slot is in use (slot.c, {@code
-   * ReplicationSlotAcquire}), and it is refused for as long as the first one streams.
-   *
-   * @return whether another streams by the slot, and the standby will without one
-   */
+ * Handles two standbys that used the same slot name on different upstreams. The second is rejected while the first streams (slot.c, {@code ReplicationSlotAcquire}).
+ * @return whether the standby was switched to streaming without a slot
+ */
   private boolean leaveToAnother(String slot, Node standby, Node primary) throws ServerException {
     String reader = reader(slot, primary);
     if (reader.isEmpty()
@@ -310,12 +312,14 @@ final class Upstreams {
     streamWithoutSlot(
         standby,
         slot,
-        "%s streams from %s by it".formatted(reader, primary.name()),
-        "ALTER SYSTEM SET primary_slot_name to another on " + standby.name());
+        "%s is using it on %s".formatted(reader, primary.name()),
+        "ALTER SYSTEM SET primary_slot_name with a different name on " + standby.name());
     return true;
   }
 
-  /** Empty also while the primary has no place for another session. */
+  /**
+ * Returns an empty string if the slot is unused or the primary cannot be queried.
+ */
   private String reader(String slot, Node primary) {
     try {
       return sql.beside(
@@ -347,7 +351,7 @@ final class Upstreams {
       throw isForbidden(failed)
           ? new ServerException(
               false,
-              "it cannot stream by its slot %s (%s): run %s".formatted(slot, why, cure),
+              "it cannot use its slot %s (%s): run %s".formatted(slot, why, cure),
               failed)
           : failed;
     }
@@ -365,16 +369,11 @@ final class Upstreams {
   }
 
   /**
-   * "Streaming" can be said of the old timeline after a fork: the timeline must be a later one.
-   *
-   * <p>A standby whose upstream changed while its receiver was starting waits without one for
-   * {@code wal_retrieve_retry_interval}, and a reload ends that wait. Every process of the server
-   * reads its settings anew for it, so it is not done otherwise.
-   *
-   * @param helping what is done while it is waited for
-   * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or anything else while it is
-   *     under way
-   */
+ * Waits until the standby streams a later timeline.
+ * <p>If the upstream changed while the receiver was starting, the standby sleeps for {@code wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used only then.
+ * @param helping statements to run during the wait
+ * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or another value while in progress
+ */
   private static String turned(Connection connection, int after, String helping)
       throws SQLException {
     String streaming =
@@ -401,9 +400,8 @@ final class Upstreams {
   }
 
   /**
-   * Where another file says the same it is left to that one: {@code ALTER SYSTEM} goes before it,
-   * and a password that is changed there would have no effect any more (PostgreSQL manual, 19.1.2).
-   */
+ * Resets the setting if another file has the same value. An {@code ALTER SYSTEM} entry would mask later password changes in that file.
+ */
   private void writeBack(Node standby, String upstream) throws ServerException {
     String written =
         """

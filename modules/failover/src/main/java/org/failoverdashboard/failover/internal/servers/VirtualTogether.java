@@ -10,7 +10,9 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/** One virtual thread for each server. */
+/**
+ * Runs a task on several nodes in parallel, with one virtual thread per node.
+ */
 public final class VirtualTogether implements Together {
   private final ThreadFactory threads;
 

@@ -12,11 +12,8 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has taken the published primary's place, by what the servers themselves say; pure functions.
- *
- * <p>A later timeline alone says nothing: a server restored from a backup opens one too (PostgreSQL
- * manual, 26.3.6 "Timelines"). So a node that takes writes is followed only where its history goes
- * on from all that was last seen of the published primary, or where the cluster follows it already.
+ * Detects from probe results whether another node has replaced the published primary. All methods are pure.
+ * <p>A later timeline is not sufficient, because a restored backup also starts one (PostgreSQL manual, 26.3.6 "Timelines"). A writable node is a successor only if it holds all known WAL of the primary, or if the cluster already follows it.
  */
 public final class Succession {
   /**
@@ -26,7 +23,9 @@ public final class Succession {
    */
   private static final int PAGE_OF_WAL = 8_192;
 
-  /** How a server answers that serves others, and not us. */
+  /**
+ * Failures of a server that may still serve other clients.
+ */
   private static final Set<FailureKind> SERVING =
       EnumSet.of(
           FailureKind.AUTHENTICATION,
@@ -38,11 +37,10 @@ public final class Succession {
   private Succession() {}
 
   /**
-   * The node that takes writes in the published primary's place; empty when there is none.
-   *
-   * @param diagnosis of the published primary
-   * @param nowNanos the monotonic clock of the observer whose observations these are
-   */
+ * Returns the node that has replaced the published primary, if any.
+ * @param diagnosis the diagnosis of the published primary
+ * @param nowNanos the monotonic clock of the observing instance
+ */
   public static Optional<NodeObservations> of(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
     NodeObservations primary = seen.primary().orElse(null);
@@ -61,18 +59,17 @@ public final class Succession {
     return successors.size() == 1 ? Optional.of(successors.getFirst()) : Optional.empty();
   }
 
-  /** These observations with the primary's successor, if there is one, kept in mind. */
+  /**
+ * Returns the observations with the current successor stored in them.
+ */
   public static ClusterObservations kept(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
     return seen.succeeded(of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
   }
 
   /**
-   * Whoever was promoted before the published primary was started, and takes writes beside it. With
-   * two nodes, and nobody who saw it, the servers do not tell whether somebody put it in the place
-   * of a lost primary that has returned since, or restored a copy while that one was restarted. A
-   * standby that returned with it says as little.
-   */
+ * Returns a second writable node that was promoted before the published primary started. Without a witness, it may be either a successor or a restored copy.
+ */
   public static Optional<NodeObservations> claimant(ClusterObservations seen) {
     NodeObservations primary = seen.primary().filter(NodeObservations::takesWrites).orElse(null);
     if (primary == null || seen.successor() != null) {
@@ -87,21 +84,23 @@ public final class Succession {
         .findFirst();
   }
 
-  /** Those that take writes without being the published primary. */
+  /**
+ * Returns the writable nodes other than the published primary.
+ */
   public static List<NodeObservations> strays(ClusterObservations seen) {
     return seen.others().stream().filter(NodeObservations::takesWrites).toList();
   }
 
   /**
-   * A standby that somebody promoted while the published primary took no writes, whether or not it
-   * holds everything. To give that one its writers back would make two that take writes, also where
-   * the other is silent now and may return.
-   */
+ * Returns a standby that was promoted externally while the published primary accepted no writes, even if it lacks data or is unresponsive. Unfencing the primary would then create two writers.
+ */
   public static Optional<NodeObservations> usurper(ClusterObservations seen) {
     return usurpers(seen).findFirst();
   }
 
-  /** All of these. */
+  /**
+ * Returns every node that qualifies for {@link #usurper}.
+ */
   public static Stream<NodeObservations> usurpers(ClusterObservations seen) {
     NodeObservations primary = seen.primary().filter(it -> !it.takesWrites()).orElse(null);
     if (primary == null || primary.lastKnown().isEmpty()) {
@@ -117,12 +116,16 @@ public final class Succession {
         .filter(writer -> isCopy(primary, writer) && timeline(writer) > left);
   }
 
-  /** Whether the last thing that it ever told was that it takes writes. */
+  /**
+ * Whether the node accepted writes when it last responded.
+ */
   private static boolean wrote(NodeObservations node) {
     return node.lastKnown().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
-  /** A server that was restored from a backup was started for it. */
+  /**
+ * Excludes a restored backup, which requires a restart.
+ */
   private static boolean wasStandby(NodeObservations writer) {
     return writer.rise() != null && writer.rise().standby() != null;
   }
@@ -133,9 +136,8 @@ public final class Succession {
   }
 
   /**
-   * Whoever took the place keeps it when the old primary returns, until that is recorded; also
-   * while it is restarted, where that one would go on without its rows.
-   */
+ * A detected successor keeps its role until it is published, even if it restarts or the former primary returns.
+ */
   private static Optional<NodeObservations> seenBefore(ClusterObservations seen, long nowNanos) {
     return Optional.ofNullable(seen.successor())
         .filter(successor -> !successor.equals(seen.cluster().primary()))
@@ -206,7 +208,9 @@ public final class Succession {
         && !standbysHoldMore(seen, timeline(primary), writer);
   }
 
-  /** Whoever decides about the cluster has given up what the writer may lack. */
+  /**
+ * An external failover manager has already accepted any data loss.
+ */
   private static boolean isLedElsewhere(ClusterObservations seen, NodeObservations writer) {
     return seen.ledElsewhere()
         && roseWithoutPrimary(seen, writer)
@@ -214,10 +218,8 @@ public final class Succession {
   }
 
   /**
-   * Whoever follows such a copy does so for the same purpose. Where nobody may read when it was
-   * promoted, that the published primary took writes beside it has to be enough: an old primary
-   * that comes back is on an earlier timeline.
-   */
+ * Whether the node is an independent copy, promoted while the primary kept running. If the promotion time is unreadable, concurrent writability on a later timeline is sufficient.
+ */
   private static boolean isApart(NodeObservations primary, NodeObservations writer) {
     NodeObservations.Rise rise = writer.rise();
     return rise != null
@@ -228,9 +230,8 @@ public final class Succession {
   }
 
   /**
-   * Whether a node came back after the writer was promoted. Where the published primary did, the
-   * records are older than both, as where the control database lost its last second.
-   */
+ * Whether the node started after the writer's promotion. For the published primary, this means that the records are outdated.
+ */
   private static boolean startedAfterPromotionOf(NodeObservations node, NodeObservations writer) {
     Instant promoted = timeline(writer) > timeline(node) ? writer.promotedAt().orElse(null) : null;
     Observation looked = node.latest();
@@ -241,7 +242,9 @@ public final class Succession {
             .isPresent();
   }
 
-  /** Without witnesses nobody calls it dead, as where this program was started after its death. */
+  /**
+ * Without witnesses, the primary is never diagnosed as dead, so the duration decides.
+ */
   private static boolean lostForLong(
       ClusterObservations seen, NodeObservations primary, long nowNanos) {
     long silent = nowNanos - primary.unusableSince().orElse(nowNanos);
@@ -255,10 +258,8 @@ public final class Succession {
   }
 
   /**
-   * Whether all that was last seen of the primary is in the writer's history: where the same
-   * postmaster had received as much before it left recovery, or where its timelines say so. For one
-   * that took writes beside the living primary they say too little: a restored copy does that.
-   */
+ * Whether the writer holds all WAL last seen on the primary, judged by its position as a standby or by its timeline history. The history is not sufficient for a node that was writable alongside the primary.
+ */
   private static boolean holdsAll(
       ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
     ServerState last = primary.lastKnown().orElse(null);
@@ -271,8 +272,7 @@ public final class Succession {
           || (fork.get().timeline() == last.timeline()
               && last.position().bytesAheadOf(fork.get().at()) < PAGE_OF_WAL);
     }
-    // Two promotions may give one number to two timelines: which one the primary's was, only its
-    // own history tells.
+    // Two promotions can produce the same timeline ID, so the primary's history is needed.
     boolean known = primary.lineage().isPresent() || last.timeline() == 1;
     return known
         && writer.lineage().isPresent()
@@ -282,9 +282,8 @@ public final class Succession {
   }
 
   /**
-   * A primary may have gone on after it was seen last, as where it only refused this program's
-   * password: its standbys know, as far as they have replayed.
-   */
+ * The standbys may have replayed WAL that the primary wrote after its last probe.
+ */
   private static boolean standbysHoldMore(
       ClusterObservations seen, int timeline, NodeObservations writer) {
     Lsn left =
@@ -313,7 +312,9 @@ public final class Succession {
         && standby.position().compareTo(last.position()) >= 0;
   }
 
-  /** The looks at both may have ended in another order than they began. */
+  /**
+ * The probes of the two nodes may have completed out of order.
+ */
   private static boolean wroteBeside(NodeObservations primary, NodeObservations writer) {
     NodeObservations.Rise rise = writer.rise();
     Observation last = primary.lastAnswer();
@@ -323,9 +324,8 @@ public final class Succession {
   }
 
   /**
-   * Whether a node began to take writes when the published primary was lost already: then somebody
-   * promoted it, and a copy that was restored for another purpose is none of these.
-   */
+ * Whether the node became writable only after the published primary was lost.
+ */
   public static boolean roseWithoutPrimary(ClusterObservations seen, NodeObservations writer) {
     return seen.primary()
         .filter(primary -> primary.lastAnswer() != null)
@@ -333,7 +333,9 @@ public final class Succession {
         .isPresent();
   }
 
-  /** Whether every other standby that answers, and there is one, streams from that writer. */
+  /**
+ * Whether at least one standby responds, and all that respond stream from the writer.
+ */
   private static boolean othersFollow(ClusterObservations seen, NodeObservations writer) {
     List<NodeObservations> standbys =
         seen.others().stream()
@@ -378,9 +380,8 @@ public final class Succession {
   }
 
   /**
-   * Whether a node that took writes before the published primary did is up again, and shows nobody
-   * whether it takes them still: full, or with another password than ours.
-   */
+ * Whether a former primary is running again but rejects probes, so that it may accept writes undetected.
+ */
   public static boolean mayTakeWrites(ClusterObservations seen, NodeObservations node) {
     boolean wasPrimary =
         node.lastAnswer() == null ? seen.replaced().contains(node.node().id()) : wrote(node);
@@ -393,9 +394,8 @@ public final class Succession {
   }
 
   /**
-   * Whether the primary has more receivers of its name than the other standbys account for: it was
-   * copied anew, and its pg_hba.conf does not let us in yet. One that is full takes our place.
-   */
+ * Whether the primary has an extra WAL sender with this node's name. The node was then rebuilt as a standby, and its pg_hba.conf rejects probes.
+ */
   private static boolean isOneOfItsReceivers(ClusterObservations seen, NodeObservations node) {
     long others =
         seen.others().stream()
@@ -406,7 +406,9 @@ public final class Succession {
         && seen.sendersTo(node).size() > others;
   }
 
-  /** Whether it is up, and may serve everybody but this program. */
+  /**
+ * Whether the node rejects probes but may serve other clients.
+ */
   public static boolean letsUsNotIn(NodeObservations node) {
     return node.failure().filter(failed -> SERVING.contains(failed.kind())).isPresent();
   }
@@ -422,14 +424,12 @@ public final class Succession {
   }
 
   /**
-   * Of each node that takes writes beside the published primary, or did when it was last seen, why
-   * it is not followed, and what settles it; to come after another sentence, and empty where there
-   * is none.
-   */
+ * Explains why each other writable node is not adopted. Returns clauses to append to a message, or an empty string.
+ */
   public static String whyNobody(ClusterObservations seen) {
     Stream<String> silent =
         usurper(seen).filter(node -> !node.takesWrites()).stream()
-            .map(node -> node.node().name() + " was promoted in its place, and does not answer");
+            .map(node -> node.node().name() + " was promoted in its place and is not responding");
     List<String> others =
         Stream.concat(
                 strays(seen).stream()
@@ -442,21 +442,20 @@ public final class Succession {
             .map(other -> "; " + other)
             .collect(
                 Collectors.joining(
-                    "", "", "; an order to adopt names the primary whose rows count"));
+                    "", "", "; adopt the node whose data you want to keep"));
   }
 
   /**
-   * Why a node that takes writes is not followed, to come after its name: where its history parts
-   * from the published primary's, as far as that is known.
-   */
+ * Explains why a writable node is not adopted, as a clause that follows its name.
+ */
   public static String whyNotFollowed(ClusterObservations seen, NodeObservations writer) {
     NodeObservations primary = seen.primary().orElse(null);
     if (primary == null) {
-      return "takes writes beside others";
+      return "is one of several nodes that accept writes";
     }
     String name = primary.node().name();
     if (!isCopy(primary, writer)) {
-      return "takes writes and holds another database than " + name;
+      return "accepts writes and has a different system identifier than " + name;
     }
     if (primary.current().isEmpty() && holdsAllKnownWal(seen, primary, writer)) {
       return "accepts writes and holds all known WAL, but %s may still be running".formatted(name);
@@ -472,10 +471,10 @@ public final class Succession {
             .orElse("");
     return seen.fork(writer)
         .map(fork ->
-            "takes writes, and its history parts from %s's on timeline %d at %s%s"
+            "accepts writes, and its history diverges from %s's on timeline %d at %s%s"
                 .formatted(name, fork.timeline(), fork.at(), last))
         .orElseGet(() ->
-            "takes writes on timeline %d, and nothing shows that it holds all of %s's history%s"
+            "accepts writes on timeline %d, but is not known to hold all of %s's history%s"
                 .formatted(timeline(writer), name, last));
   }
 }

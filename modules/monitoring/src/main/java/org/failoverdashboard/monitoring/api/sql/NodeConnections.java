@@ -6,8 +6,7 @@ import java.time.Duration;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * The control connection of each node, kept open beside the one that watches it, so that asking and
- * acting need no new sign-in. One piece of work at a time uses it.
+ * Provides SQL connections to nodes. Each node has one control connection, separate from the probe connection, which stays open and serves one caller at a time.
  */
 public interface NodeConnections {
   /** Work on a connection in auto-commit mode; must not close it. */
@@ -17,32 +16,24 @@ public interface NodeConnections {
   }
 
   /**
-   * Runs the work on the node's control connection, opening it if need be. The connection is thrown
-   * away when the work fails, so that the next caller starts afresh.
-   *
-   * @param timeout for the work to be let in, and then for every single answer of the server
-   * @throws SQLException as the driver says, or with SQLSTATE 57014 when the connection stayed busy
-   */
+ * Runs the work on the control connection, which is opened on demand and discarded after a failure.
+ * @param timeout applies to acquiring the connection and to each response
+ * @throws SQLException from the driver, or with SQLSTATE 57014 if the connection stayed busy
+ */
   <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /**
-   * Runs the work on a connection made for it, and closes that: whether a sign-in works today is
-   * told by a sign-in of today alone.
-   *
-   * @param timeout for every single answer of the server, once signed in
-   * @throws SQLException as the driver says
-   */
+ * Runs the work on a new connection, which also tests authentication.
+ * @param timeout applies to each response after connecting
+ */
   <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /** Runs the work in another database of the node, on a connection opened for it alone. */
   <T> T in(String database, Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /**
-   * Opens a connection that takes the place of a WAL sender on the node and streams nothing; the
-   * caller closes it.
-   *
-   * @throws SQLException as the driver says: SQLSTATE 53300 where all places are taken, 42501 where
-   *     the program's user has no REPLICATION
-   */
+ * Opens an idle replication connection, which occupies a WAL sender. The caller closes it.
+ * @throws SQLException with SQLSTATE 53300 if no sender is free, or 42501 without the REPLICATION attribute
+ */
   Connection asReceiver(Node node) throws SQLException;
 }

@@ -3,40 +3,43 @@ package org.failoverdashboard.monitoring.api.sql;
 import java.util.List;
 
 /**
- * SQL for what a server says where a session may have been told otherwise: {@code current_setting}
- * gives the session's value, after the settings of its role and database (PostgreSQL manual,
- * 20.1.3). Those that only a reload changes, such as {@code synchronous_standby_names}, are the
- * server's in every session.
+ * SQL fragments that read server-wide settings and their role and database overrides. {@code current_setting} alone returns the session's value after those overrides (PostgreSQL manual, 20.1.3).
  */
 public final class ServerSettings {
-  /** True in a session whose role or database has its own way about being read-only. */
+  /**
+ * True if the session's role or database overrides the read-only default.
+ */
   public static final String OVERRIDDEN = overridden("default_transaction_read_only");
 
   /**
-   * Where the session has to look whether the server is read-only: {@code session} for its own
-   * value, {@code files} for the configuration files, {@code nowhere} where those are not for it.
-   */
+ * Where the session can read the server's read-only default: {@code session}, {@code files}, or {@code nowhere} if it lacks the privileges.
+ */
   public static final String READ_ONLY_SOURCE = source(OVERRIDDEN);
 
-  /** Where it has to look for the server's {@code synchronous_commit}, likewise. */
+  /**
+ * The same for {@code synchronous_commit}.
+ */
   public static final String COMMIT_SOURCE = source(overridden("synchronous_commit"));
 
-  /** Stands for a {@code synchronous_commit} that is found nowhere. */
+  /**
+ * The placeholder for an unreadable {@code synchronous_commit}.
+ */
   public static final String UNREAD = "unread";
 
-  /** How {@code synchronous_standby_names} begins on a server that this program has fenced. */
+  /**
+ * The prefix of {@code synchronous_standby_names} on a fenced server.
+ */
   private static final String FENCE = "\"failover-dashboard: nobody, ";
 
-  /** Whether it is fenced by this program, which every session may see. */
+  /**
+ * Whether the server is fenced. Needs no privileges.
+ */
   public static final String FENCED =
       "(current_setting('synchronous_standby_names') like '" + FENCE + "%')";
 
   /**
-   * What roles and databases say of read-only and waiting, a row each: {@code owner} as {@code
-   * ALTER} names it, the setting's {@code name} and {@code value}, and whether it is {@code off}.
-   * Without those in whose name no session is or begins: what they say has no effect (PostgreSQL
-   * manual, ALTER ROLE).
-   */
+ * Selects the role and database overrides of read-only mode and synchronous commit: {@code owner} in {@code ALTER} syntax, {@code name}, {@code value} and {@code off}. Omits owners that cannot have sessions.
+ */
   public static final String OF_OWNERS =
       """
       select s.setrole, s.setdatabase,
@@ -61,10 +64,8 @@ public final class ServerSettings {
       """;
 
   /**
-   * What the command that started the server says of read-only and waiting, a row each: {@code
-   * name} and {@code setting}. It goes before the files and {@code ALTER SYSTEM}, and {@code ALTER
-   * ROLE ALL} before it (PostgreSQL's guc.h, {@code GucSource}; manual, 19.1.4).
-   */
+ * Selects {@code name} and {@code setting} of those settings on the command line. They override the files, and {@code ALTER ROLE ALL} overrides them (PostgreSQL's guc.h, {@code GucSource}).
+ */
   public static final String OF_COMMAND_LINE =
       """
       select name, setting from pg_settings
@@ -92,14 +93,15 @@ public final class ServerSettings {
   /** {@link #COMMIT} for a session whose override hides the command line. Takes no locks. */
   public static final String COMMIT_IN_FILES = inFiles("synchronous_commit", COMMIT_LEVEL, "'on'");
 
-  /** By the first superuser others sign in as well: it is the only one that every server has. */
+  /**
+ * The monitoring role, unless it is the bootstrap superuser, which other clients also use.
+ */
   private static final String OURS_ALONE =
       "(select oid from pg_roles where rolname = session_user and oid <> 10)";
 
   /**
-   * Whether a role or database writes although the server is read-only by default: so people are
-   * kept from writing by mistake, and nobody from writing. The program's own role is none of these.
-   */
+ * Whether a database, or a role other than the monitoring role, overrides a read-only default.
+ */
   public static final String SOMEBODY_WRITES =
       """
       exists (select from (%s) own
@@ -107,20 +109,21 @@ public final class ServerSettings {
       """
           .formatted(OF_OWNERS, OURS_ALONE);
 
-  /** Follows the owner of commits that wait until a standby has written them, not for its disk. */
+  /**
+ * The suffix for an owner whose commits wait for a standby's write but not its flush.
+ */
   private static final String WRITTEN = " (remote_write)";
 
-  /** Nobody writes for a fence, so that whoever waits for a standby's write is held there too. */
+  /**
+ * On a fenced server, {@code remote_write} commits block too.
+ */
   private static final String WAITS_FOR_A_DISK =
       "in ('on', 'remote_apply', 'true', 'yes', '1', case when %s then 'remote_write' else 'on' end)"
           .formatted(FENCED);
 
   /**
-   * Whose commits do not wait until a standby has them on its disk, whatever the server says: an
-   * array of owners as {@code ALTER} names them. A subscription's worker has a setting of its own,
-   * off by default (PostgreSQL manual, 19.5.1 and CREATE SUBSCRIPTION); before 14 not everybody may
-   * read it. This program's own role keeps nothing there that could be lost.
-   */
+ * Returns SQL for the array of roles, databases and subscriptions whose commits do not wait for a standby's flush, except the monitoring role. Subscriptions default to off, and before version 14 their setting is not publicly readable.
+ */
   public static String exempt(int versionNumber) {
     return """
     (select coalesce(array_agg(owner order by owner), '{}') from (
@@ -138,7 +141,9 @@ public final class ServerSettings {
             versionNumber < 140_000 ? "true" : "lower(subsynccommit) not " + WAITS_FOR_A_DISK);
   }
 
-  /** Those of them who are acknowledged also while no standby answers. */
+  /**
+ * Returns the exempt owners whose commits are acknowledged without any standby.
+ */
   public static List<String> waitingForNobody(List<String> exempt) {
     return exempt.stream().filter(owner -> !owner.endsWith(WRITTEN)).toList();
   }
@@ -171,7 +176,9 @@ public final class ServerSettings {
         .formatted(overridden);
   }
 
-  /** Whether this value of {@code synchronous_standby_names} is a fence of this program's. */
+  /**
+ * Whether this {@code synchronous_standby_names} value is a fence.
+ */
   public static boolean isFence(String synchronousStandbyNames) {
     return synchronousStandbyNames.startsWith(FENCE);
   }

@@ -1,19 +1,18 @@
 package org.failoverdashboard.monitoring.api.sql;
 
-/** How a standby that has no WAL receiver is asked for the timeline that it has come to. */
+/**
+ * SQL fragments that read the timeline of a standby without a WAL receiver.
+ */
 public final class StandbyTimeline {
-  /** What its control file names: the one of its last restart point, or a later one. */
+  /**
+ * The timeline in the control file, which is at least that of the last restartpoint.
+ */
   public static final String RECORDED =
       "(select min_recovery_end_timeline from pg_control_recovery())";
 
   /**
-   * What it has received since then, by the first eight digits of its WAL files' names. A receiver
-   * fetches the history of a timeline before anything of it; a file without one is left of a
-   * promotion that did not come to its end. Files made ahead bear the timeline that is being
-   * replayed (PostgreSQL's xlog.c, {@code CreateRestartPoint}). Null on the first timeline, which
-   * has no history. For members of {@code pg_monitor} only: for others every statement with it
-   * fails.
-   */
+ * The highest timeline among the WAL file names; null on timeline 1. Files without a history file come from an incomplete promotion and are ignored. Preallocated files use the timeline being replayed (xlog.c, {@code CreateRestartPoint}). Requires {@code pg_monitor}.
+ */
   public static final String RECEIVED =
       """
       (with wal as materialized (select name from pg_ls_waldir())
