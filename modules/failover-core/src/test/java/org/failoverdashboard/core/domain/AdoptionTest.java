@@ -21,35 +21,35 @@ class AdoptionTest {
   private static final String FENCED = WaitForNobody.insteadOf("ANY 1 (alpha, beta)", 7);
 
   @Test
-  void aStandbyIsToBePromoted() {
+  void refusesStandby() {
     assertThat(refusalOf("beta", TestCluster.healthy()))
-        .isEqualTo("beta is a standby: order a switchover or a failover to it");
+        .isEqualTo("beta is a standby: request a switchover or a failover to it");
   }
 
   @Test
-  void whoeverIsFencedIsToldFromWhoeverIsReadOnlyByItself() {
+  void distinguishesFencedFromReadOnlyNode() {
     assertThat(refusalOf("beta", TestCluster.healthy().synchronous(FENCED).readOnly("beta", 9, 2)))
-        .isEqualTo("beta is fenced: lift that on its host, and order again");
+        .isEqualTo("beta is fenced: unfence it on its host and try again");
     assertThat(refusalOf("beta", TestCluster.healthy().readOnly("beta", 9, 2)))
-        .startsWith("beta is read-only by its own settings")
+        .startsWith("beta is configured as read-only")
         .contains("default_transaction_read_only");
   }
 
   @Test
-  void whatItsServerDoesInsteadOfAnsweringIsSaid() {
+  void refusalIncludesProbeFailure() {
     assertThat(refusalOf("beta", TestCluster.healthy().fails("beta", FailureKind.AUTHENTICATION)))
-        .isEqualTo("beta rejects our user or password");
+        .isEqualTo("beta rejects the monitoring role's login");
     assertThat(refusalOf("beta", TestCluster.healthy().refuses("beta")))
         .isEqualTo("beta refuses connections");
   }
 
   @Test
-  void aNodeThatIsNotWatchedIsRefused() {
+  void refusesUnmonitoredNode() {
     NodeId unknown = new TestCluster().joined("delta").node("delta").id();
 
     assertThat(Adoption.decide(TestCluster.healthy().snapshot(), unknown))
         .returns(Outcome.REFUSE, Decision::outcome)
-        .returns("this observer does not watch that node", Decision::reason);
+        .returns("this instance does not monitor that node", Decision::reason);
   }
 
   static Stream<Arguments> guards() {
@@ -61,7 +61,7 @@ class AdoptionTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("guards")
-  void aGuardThatIsNotAboutThePublishedPrimaryForbidsIt(String guard, TestCluster cluster) {
+  void refusesWhenClusterGuardApplies(String guard, TestCluster cluster) {
     Decision decision = adopt("beta", cluster);
 
     assertThat(decision.outcome()).isEqualTo(Outcome.REFUSE);
@@ -85,21 +85,21 @@ class AdoptionTest {
 
   @ParameterizedTest(name = "{0}: {2}")
   @MethodSource("fenced")
-  void aFencedNodeIsAdoptedUnlessAnotherHasItsPlace(
+  void adoptsFencedNodeUnlessReplaced(
       String where, TestCluster cluster, Outcome outcome) {
     assertThat(adopt("alpha", cluster).outcome()).isEqualTo(outcome);
   }
 
   static Stream<Arguments> leftBehind() {
-    String alone = "rows that alpha wrote after 0/000003E8 on timeline 1 are on it alone";
-    String unknown = "alpha has to stay stopped: which rows only alpha has is not known";
+    String alone = "rows that alpha wrote after 0/000003E8 on timeline 1 exist only on that node";
+    String unknown = "alpha has to stay stopped: it is unknown which rows exist only on alpha";
     return Stream.of(
-        Arguments.of(twoWrite(1500), "alpha takes writes too and is fenced: " + alone),
+        Arguments.of(twoWrite(1500), "alpha also accepts writes and will be fenced: " + alone),
         Arguments.of(twoWrite(1500).refuses("alpha"), "alpha has to stay stopped: " + alone),
         Arguments.of(twoWrite(1500).readOnly("alpha", 1500, 1), alone),
         Arguments.of(
             twoWrite(1000).readOnly("alpha", 1000, 1),
-            "nothing that alpha was seen to hold is missing"),
+            "no known data of alpha is missing"),
         Arguments.of(
             TestCluster.dead().writes("beta", 2000, 2).history("beta", 2, PROMOTED), unknown),
         Arguments.of(TestCluster.dead().writes("beta", 2000, 2).history("alpha", 1, ""), unknown));
@@ -107,7 +107,7 @@ class AdoptionTest {
 
   @ParameterizedTest(name = "{1}")
   @MethodSource("leftBehind")
-  void whatOnlyThePublishedPrimaryHasIsToldBefore(TestCluster cluster, String told) {
+  void reportsDataOnlyOnPublishedPrimary(TestCluster cluster, String told) {
     assertThat(adopt("beta", cluster))
         .returns(Outcome.ADOPT, Decision::outcome)
         .returns(cluster.node("beta").id(), Decision::subject)
@@ -115,15 +115,15 @@ class AdoptionTest {
   }
 
   @Test
-  void whoeverElseTakesWritesIsToldOfThoughItIsNotPublished() {
+  void reportsUnpublishedWritableNodes() {
     assertThat(adopt("alpha", twoWrite(1500)).reason())
-        .startsWith("alpha is the primary; beta takes writes too and is fenced: ")
+        .startsWith("alpha is the primary; beta also accepts writes and will be fenced: ")
         .doesNotContain("gamma");
   }
 
   /** Its timeline is the later one: it would be followed when it returns. */
   @Test
-  void whoeverWasPromotedInItsPlaceAndIsGoneHasToStayStopped() {
+  void warnsToKeepUnavailableSuccessorStopped() {
     TestCluster back =
         TestCluster.dead()
             .writes("beta", 2000, 2)
@@ -133,13 +133,13 @@ class AdoptionTest {
 
     assertThat(adopt("alpha", back).reason())
         .isEqualTo(
-            "alpha is the primary; beta has to stay stopped: which rows only beta has is not known");
+            "alpha is the primary; beta has to stay stopped: it is unknown which rows exist only on beta");
   }
 
   @Test
-  void whatThePublishedPrimaryWroteAfterTheyPartedIsAtRisk() {
+  void countsWalAfterForkAsAtRisk() {
     assertThat(adopt("beta", twoWrite(1500)).loss())
-        .isEqualTo(new Loss.AtRisk(500, "the published primary has rows of its own"));
+        .isEqualTo(new Loss.AtRisk(500, "some rows exist only on the published primary"));
     assertThat(adopt("beta", twoWrite(1000)).loss()).isNull();
     assertThat(adopt("alpha", twoWrite(1500)).loss()).isNull();
   }

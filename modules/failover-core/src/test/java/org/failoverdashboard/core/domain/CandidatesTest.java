@@ -14,13 +14,13 @@ class CandidatesTest {
   private final TestCluster cluster = new TestCluster();
 
   @Test
-  void mostWalComesFirst() {
+  void ranksByWalPositionFirst() {
     assertThat(order(cluster.reading("beta", 900), cluster.reading("gamma", 901)))
         .containsExactly("gamma", "beta");
   }
 
   @Test
-  void amongEqualsASynchronousStandbyComesFirst() {
+  void prefersSynchronousStandbyOnTie() {
     cluster.synchronous("gamma");
 
     assertThat(order(cluster.reading("beta", 900), cluster.reading("gamma", 900)))
@@ -28,7 +28,7 @@ class CandidatesTest {
   }
 
   @Test
-  void thenThePolicysRegionsDecide() {
+  void breaksTieByRegionOrder() {
     cluster.regionOrder("region-gamma").priority("beta", 9);
 
     assertThat(order(cluster.reading("beta", 900), cluster.reading("gamma", 900)))
@@ -36,7 +36,7 @@ class CandidatesTest {
   }
 
   @Test
-  void thenPriorityDecides() {
+  void breaksTieByPriority() {
     cluster.priority("gamma", 1);
 
     assertThat(order(cluster.reading("beta", 900), cluster.reading("gamma", 900)))
@@ -44,7 +44,7 @@ class CandidatesTest {
   }
 
   @Test
-  void withoutAnyDifferenceTheNameDecidesSoThatAllObserversAgree() {
+  void breaksFinalTieByName() {
     cluster.listed("gamma", "beta", "alpha");
 
     assertThat(order(cluster.reading("gamma", 900), cluster.reading("beta", 900)))
@@ -52,7 +52,7 @@ class CandidatesTest {
   }
 
   @Test
-  void amongEqualsTheOneThatNothingKeepsInRecoveryComesFirst() {
+  void prefersStandbyWithoutRecoveryDelayOnTie() {
     cluster.synchronous("beta").regionOrder("region-beta").priority("beta", 9);
 
     assertThat(order(heldUp("beta", 900), cluster.reading("gamma", 900)))
@@ -63,13 +63,13 @@ class CandidatesTest {
   }
 
   @Test
-  void whyTheFirstGoesBeforeTheNextIsSaid() {
+  void explainsRanking() {
     assertThat(why(cluster.reading("beta", 900), cluster.reading("gamma", 916)))
         .isEqualTo("It holds 16 B more than beta.");
     assertThat(why(heldUp("beta", 900), cluster.reading("gamma", 900)))
         .isEqualTo("beta would be kept in recovery: it is slow.");
     assertThat(why(cluster.reading("beta", 900), cluster.reading("gamma", 900)))
-        .contains("nothing says which is preferred");
+        .contains("no preference is configured");
     assertThat(why(cluster.reading("beta", 900))).isNull();
 
     cluster.priority("beta", 9);
@@ -81,10 +81,10 @@ class CandidatesTest {
     assertThat(why(cluster.reading("beta", 916), cluster.reading("gamma", 900)))
         .isEqualTo(
             "It holds 16 B more than gamma, which is preferred;"
-                + " set home to hours of the day to have it go there.");
+                + " set the policy field home to a daily time window to fail back automatically.");
     cluster.home("02:00-04:00");
     assertThat(why(cluster.reading("beta", 916), cluster.reading("gamma", 900)))
-        .endsWith("which is preferred; it goes there between 02:00 and 04:00 UTC.");
+        .endsWith("which is preferred; failback is scheduled between 02:00 and 04:00 UTC.");
     cluster.regionOrder().priority("gamma", 10);
     assertThat(why(cluster.reading("beta", 916), cluster.reading("gamma", 900)))
         .isEqualTo("It holds 16 B more than gamma, which is preferred.");
@@ -106,18 +106,18 @@ class CandidatesTest {
   }
 
   @Test
-  void aClusterOfOneHasNoCandidate() {
+  void singleNodeClusterHasNoCandidate() {
     assertThat(Candidates.whyNone(List.of())).isEqualTo("the cluster has no standby");
   }
 
   @Test
-  void theOldPrimaryIsNoCandidate() {
+  void excludesFormerPrimary() {
     assertThat(order(cluster.reading("alpha", 2000), cluster.reading("beta", 900)))
         .doesNotContain("alpha");
   }
 
   @Test
-  void aBarredStandbyComesLastHoweverMuchWalItHas() {
+  void ranksIneligibleStandbyLast() {
     cluster.neverPromote("gamma");
 
     assertThat(order(cluster.reading("beta", 100), cluster.reading("gamma", 900)))
@@ -125,7 +125,7 @@ class CandidatesTest {
   }
 
   @Test
-  void eachBarGivesItsReason() {
+  void explainsEachIneligibility() {
     assertThat(barOf(cluster.neverPromote("beta"), cluster.reading("beta", 1)))
         .isEqualTo("is marked never to be promoted");
     assertThat(barOf(new TestCluster().maintenance("beta"), cluster.reading("beta", 1)))
@@ -135,17 +135,17 @@ class CandidatesTest {
     assertThat(barOf(new TestCluster(), cluster.reading("beta", 1, 0)))
         .isEqualTo("is on timeline 0, the primary was on 1");
     assertThat(barOf(new TestCluster(), cluster.reading("gamma", 1)))
-        .isEqualTo("does not answer as a standby of this cluster");
+        .isEqualTo("is not available as a standby of this cluster");
     Reading paused =
         new Reading(cluster.node("beta"), cluster.reading("beta", 1).position(), 1, true);
     assertThat(barOf(new TestCluster(), paused)).isEqualTo("has its replay paused");
     assertThat(barOf(new TestCluster(), extent(Reading.Extent.REPLAYING)))
-        .isEqualTo("still replays its own WAL, at 0/00000001, and it is slow");
+        .isEqualTo("is still replaying its local WAL, at 0/00000001, and it is slow");
   }
 
   /** A person, or a policy that allows it, may have nothing better. */
   @Test
-  void whoLostSomethingMayBePromoted() {
+  void standbyThatLostWalRemainsEligible() {
     Reading less = extent(Reading.Extent.LESS_THAN_BEFORE);
 
     assertThat(Candidates.of(cluster.electorate(), List.of(less)).getFirst().eligible()).isTrue();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Standbys whose timelines have parted, or whose primary was never seen. */
 final class CompetingHistoriesTest {
   @Test
-  void amongCompetingHistoriesAnOperatorChooses() {
+  void requiresOperatorForDivergedHistories() {
     TestCluster cluster = TestCluster.dead().receivesNothing("gamma", 900, 2);
     assertThat(cluster.snapshot().decide().reason())
         .contains("alpha was on timeline 1, beta is on timeline 1, gamma is on timeline 2");
@@ -30,7 +30,7 @@ final class CompetingHistoriesTest {
   }
 
   @Test
-  void theForkIsShownByAncestry() {
+  void reportsForkFromTimelineHistory() {
     TestCluster cluster =
         TestCluster.dead()
             .receivesNothing("gamma", 0x2000, 2)
@@ -38,13 +38,13 @@ final class CompetingHistoriesTest {
             .history("gamma", 2, "1\t0/300\tno recovery target specified");
 
     assertThat(cluster.snapshot().decide().reason())
-        .endsWith("gamma parts from alpha on timeline 1 at 0/00000300");
+        .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
     assertThat(TestCluster.dead().receivesNothing("gamma", 900, 2).snapshot().decide().reason())
-        .endsWith("gamma: where it parts from alpha is not known");
+        .endsWith("gamma: the point of divergence from alpha is unknown");
   }
 
   @Test
-  void aTimelineOfTheSameNumberMayBeAnotherHistory() {
+  void detectsDivergenceWithSameTimelineId() {
     TestCluster cluster =
         new TestCluster()
             .writes("alpha", 0x1000, 2)
@@ -60,11 +60,11 @@ final class CompetingHistoriesTest {
 
     assertThat(rule(cluster)).isEqualTo("competing-histories");
     assertThat(cluster.snapshot().decide().reason())
-        .endsWith("gamma parts from alpha on timeline 1 at 0/00000300");
+        .endsWith("gamma diverges from alpha on timeline 1 at 0/00000300");
   }
 
   @Test
-  void anEarlierTimelineThatPartedIsLeftBehindAllTheSame() {
+  void ignoresDivergedEarlierTimeline() {
     TestCluster cluster =
         new TestCluster()
             .synchronous("ANY 1 (beta)")
@@ -80,7 +80,7 @@ final class CompetingHistoriesTest {
   }
 
   @Test
-  void aStandbyLeftBehindOnAnEarlierTimelineCompetesWithNobody() {
+  void standbyOnEarlierTimelineDoesNotBlockFailover() {
     TestCluster cluster =
         TestCluster.healthy()
             .writes("alpha", 1000, 2)
@@ -93,7 +93,7 @@ final class CompetingHistoriesTest {
   }
 
   @Test
-  void ofAPrimaryNeverSeenAnOperatorTakesTheLossUponThem() {
+  void requiresLossOverrideWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
             .refuses("alpha")
@@ -107,11 +107,11 @@ final class CompetingHistoriesTest {
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
     assertThat(decision.reason())
-        .contains("an unknown amount is at risk: the primary was never seen");
+        .contains("an unknown amount of data is at risk: the primary was never seen");
   }
 
   @Test
-  void ofAPrimaryNeverSeenStrangersAreNotTakenForItsCopies() {
+  void rejectsForeignNodesWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
             .refuses("alpha")

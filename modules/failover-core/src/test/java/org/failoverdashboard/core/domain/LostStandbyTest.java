@@ -58,7 +58,7 @@ class LostStandbyTest {
 
   @ParameterizedTest(name = "one that {0}: {2}")
   @MethodSource("standbys")
-  void isLost(String what, TestCluster cluster, boolean lost) {
+  void detectsDisconnectedStandby(String what, TestCluster cluster, boolean lost) {
     assertThat(LostStandby.in(cluster.observations())).hasSize(lost ? 1 : 0);
   }
 
@@ -88,7 +88,7 @@ class LostStandbyTest {
 
   @ParameterizedTest(name = "fed by {0}: {2}")
   @MethodSource("feeders")
-  void isACascadeWhereAnotherStandbyFeedsIt(String by, TestCluster cluster, boolean cascade) {
+  void detectsCascadingStandby(String by, TestCluster cluster, boolean cascade) {
     assertThat(LostStandby.cascades(cluster.observations()))
         .extracting(each -> each.feeder().orElseThrow().name())
         .isEqualTo(cascade ? List.of("alpha") : List.of());
@@ -123,7 +123,7 @@ class LostStandbyTest {
 
   @ParameterizedTest
   @MethodSource("upstreams")
-  void isMisledByItsUpstream(TestCluster cluster, String upstream, boolean misled) {
+  void detectsWrongUpstream(TestCluster cluster, String upstream, boolean misled) {
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
     assertThat(only(cluster).isMisled(ConnectionString.parse(upstream), later)).isEqualTo(misled);
   }
@@ -135,7 +135,7 @@ class LostStandbyTest {
 
   /** Beta is known as "beta", and gamma calls it "localhost". */
   @Test
-  void aFeederIsKnownByWhomItFedLast() {
+  void identifiesUpstreamByItsLastSenders() {
     ConnectionString upstream = ConnectionString.parse("host=localhost");
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
     TestCluster fed =
@@ -155,7 +155,7 @@ class LostStandbyTest {
 
   /** By a name that leads to whoever is there. */
   @Test
-  void whoWasFedByAnotherSinceIsNotMisled() {
+  void keepsStandbyThatChangedUpstream() {
     TestCluster fedSince =
         new TestCluster()
             .writes("alpha", 1000)
@@ -170,7 +170,7 @@ class LostStandbyTest {
 
   /** But not while commits wait. */
   @Test
-  void aFeederThatIsRestartedOrWorkedOnIsWaitedFor() {
+  void waitsForUpstreamInRestartOrMaintenance() {
     ConnectionString upstream = ConnectionString.parse("host=beta");
     long soon = TestCluster.NOW + Duration.ofSeconds(5).toNanos();
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
@@ -190,7 +190,7 @@ class LostStandbyTest {
   }
 
   @Test
-  void whileCommitsWaitAFeederIsGivenFourSeconds() {
+  void waitsFourSecondsForUpstreamWhileCommitsStall() {
     ConnectionString upstream = ConnectionString.parse("host=beta");
     TestCluster cluster =
         TestCluster.healthy()
@@ -202,7 +202,7 @@ class LostStandbyTest {
   }
 
   @Test
-  void aFeederThatOnlyKeepsThisProgramOutIsNotLost() {
+  void upstreamThatRejectsProbesIsNotLost() {
     long later = TestCluster.NOW + Duration.ofMinutes(1).toNanos();
     TestCluster cluster =
         TestCluster.healthy()
@@ -214,14 +214,14 @@ class LostStandbyTest {
 
   /** As where all servers are given the same list of hosts. */
   @Test
-  void nobodyIsACascadeOfItself() {
+  void standbyIsNeverItsOwnUpstream() {
     TestCluster cluster = failedOver().readOnly("alpha", 1000, 1).streams("gamma", 900, 1, "alpha");
 
     assertThat(only(cluster).isCascade(ConnectionString.parse("host=alpha,gamma"))).isFalse();
   }
 
   @Test
-  void whoCallsThePrimaryByAnAliasStreamsFromItWhereThatListsIt() {
+  void recognizesPrimaryAliasThroughSenderList() {
     TestCluster cluster = TestCluster.healthy().streams("gamma", 1000, 1, "db");
     assertThat(LostStandby.direct(cluster.observations()))
         .extracting(each -> each.node().name())
@@ -233,7 +233,7 @@ class LostStandbyTest {
   }
 
   @Test
-  void theFirstTimelineHasNoHistoryToBeRead() {
+  void firstTimelineNeedsNoHistoryFile() {
     assertThat(only(withoutFeeder()).obstacle(Set.of())).isEmpty();
   }
 
@@ -242,12 +242,12 @@ class LostStandbyTest {
     return Stream.of(
         Arguments.of(cut, List.of(), ""),
         Arguments.of(
-            failedOver().receivesNothing("gamma", 1001), List.of(), "parts from that of beta"),
+            failedOver().receivesNothing("gamma", 1001), List.of(), "diverges from that of beta"),
         // It has received the page in which the new timeline begins, and replayed up to there.
         Arguments.of(failedOver().cut("gamma", 8192, 1000), List.of(), ""),
-        Arguments.of(failedOver().cut("gamma", 8192, 1001), List.of(), "parts from that of beta"),
+        Arguments.of(failedOver().cut("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
         // Its replay is late: what it has received tells.
-        Arguments.of(failedOver().cut("gamma", 81920, 900), List.of(), "parts from that of beta"),
+        Arguments.of(failedOver().cut("gamma", 81920, 900), List.of(), "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 900, 3), List.of(), "beta never was on"),
         Arguments.of(
             failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, PROMOTED),
@@ -260,13 +260,13 @@ class LostStandbyTest {
         Arguments.of(
             failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, "1\t0/3E7\t"),
             List.of(),
-            "parts from that of beta"),
+            "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 1500, 2), List.of(), "pg_read_file"));
   }
 
   @ParameterizedTest
   @MethodSource("histories")
-  void mayFollowWhereItHoldsNothingElse(
+  void allowsRepointingOnlyWithoutDivergence(
       TestCluster cluster, List<Integer> ambiguous, String obstacle) {
     assertThat(only(cluster).obstacle(Set.copyOf(ambiguous)).orElse(""))
         .contains(obstacle)
@@ -295,7 +295,7 @@ class LostStandbyTest {
 
   @ParameterizedTest(name = "one that {0}: {2}")
   @MethodSource("strays")
-  void isAstrayWhereNobodyElsesRowsAreAtStake(String what, TestCluster cluster, boolean astray) {
+  void detectsDivergenceOnFormerPrimaryTimeline(String what, TestCluster cluster, boolean astray) {
     assertThat(only(cluster).isAstray(Set.of())).isEqualTo(astray);
     assertThat(only(cluster).isAstray(Set.of(1))).isFalse();
   }
@@ -324,7 +324,7 @@ class LostStandbyTest {
 
   @ParameterizedTest(name = "where {0}: {2}")
   @MethodSource("whoElseHoldsIt")
-  void isSpareWhereNothingAcknowledgedIsLostByMakingItAnew(
+  void allowsRebuildOnlyWithoutLosingCommits(
       String where, TestCluster cluster, boolean spare) {
     LostStandby gamma =
         LostStandby.in(cluster.observations()).stream()
@@ -339,7 +339,7 @@ class LostStandbyTest {
 
   /** PostgreSQL refuses what was left before its position; only numbers used twice fool it. */
   @Test
-  void whereHistoriesCannotBeReadAnEarlierTimelineMayFollow() {
+  void allowsEarlierTimelineWhenHistoryIsUnreadable() {
     TestCluster unread =
         TestCluster.healthy()
             .published("beta")

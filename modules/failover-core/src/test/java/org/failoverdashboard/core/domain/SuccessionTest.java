@@ -17,14 +17,14 @@ class SuccessionTest {
   private static final String LEFT_AT_1000 = "1\t0/3E8\tno recovery target specified";
 
   @Test
-  void whoeverHadReceivedAllBeforeItLeftRecoveryIsFollowedThoughItsHistoryIsUnknown() {
+  void adoptsCaughtUpStandbyWithoutHistoryFile() {
     TestCluster cluster = TestCluster.dead().writes("beta", 1100, 2);
 
     assertThat(successor(cluster)).isEqualTo("beta");
   }
 
   @Test
-  void whoeverWasStartedAnewSinceMayHaveBeenGivenOtherData() {
+  void requiresHistoryAfterRestart() {
     TestCluster cluster = TestCluster.dead().restarted("beta").writes("beta", 1100, 2);
     assertThat(successor(cluster)).isEqualTo("nobody");
 
@@ -34,7 +34,7 @@ class SuccessionTest {
   }
 
   @Test
-  void whoeverLacksTheLastBytesIsNotFollowed() {
+  void rejectsNodeThatLacksWal() {
     TestCluster cluster =
         TestCluster.dead()
             .restarted("beta")
@@ -49,7 +49,7 @@ class SuccessionTest {
 
   /** Both were on a timeline 2, and somebody tidied alpha's history file away. */
   @Test
-  void aNumberIsNoProofThatATimelineIsThePrimarys() {
+  void timelineIdAloneDoesNotProveAncestry() {
     TestCluster cluster =
         TestCluster.healthy()
             .writes("alpha", 1000, 2)
@@ -66,7 +66,7 @@ class SuccessionTest {
 
   /** It refused the program's password, went on serving, and was lost later. */
   @Test
-  void whatStandbysHoldOfThePrimaryWasWrittenAfterItWasSeenLast() {
+  void rejectsNodeWhenStandbyHoldsMoreWal() {
     TestCluster cluster =
         TestCluster.dead()
             .restarted("beta")
@@ -80,7 +80,7 @@ class SuccessionTest {
 
   /** The primary was seen in the middle of a record that it never wrote to its end. */
   @Test
-  void aRecordThatWasNeverEndedIsMissedByNobody() {
+  void ignoresIncompleteLastRecord() {
     TestCluster cluster =
         TestCluster.dead().writes("beta", 1100, 2).history("beta", 2, "1\t0/3D0\tx");
 
@@ -89,7 +89,7 @@ class SuccessionTest {
 
   /** Restored from a backup while nothing was written, it has everything, and is a copy still. */
   @Test
-  void whoeverTookWritesBesideThePrimaryDoesNotTakeItsPlaceWhenThatIsRestarted() {
+  void rejectsRestoredCopyWhenPrimaryRestarts() {
     TestCluster cluster =
         TestCluster.healthy()
             .restarted("beta")
@@ -103,7 +103,7 @@ class SuccessionTest {
   }
 
   @Test
-  void aPrimaryThatMerelyDoesNotAnswerNowIsNotGivenUp() {
+  void keepsBrieflyUnresponsivePrimary() {
     TestCluster cluster =
         TestCluster.dead().fails("alpha", FailureKind.CONNECTION_LOST).writes("beta", 1100, 2);
 
@@ -111,7 +111,7 @@ class SuccessionTest {
   }
 
   @Test
-  void aPublishedPrimaryNamesItsOwnThroughAnotherStandbyToo() {
+  void adoptsNodeThatPrimaryFollowsThroughCascade() {
     TestCluster cluster =
         new TestCluster()
             .writes("beta", 2000, 2)
@@ -122,7 +122,7 @@ class SuccessionTest {
   }
 
   @Test
-  void byNameWhereItsUpstreamHasAnotherAddressThanTheInventoryKnows() {
+  void identifiesUpstreamByNameWhenAddressDiffers() {
     TestCluster cluster =
         new TestCluster().sends("beta", 2, "alpha", "async").streams("alpha", 1000, 2, "10.0.0.7");
     assertThat(successor(cluster)).isEqualTo("beta");
@@ -132,7 +132,7 @@ class SuccessionTest {
 
   /** The program was started after alpha's death, and knows of nothing before. */
   @Test
-  void aPrimaryNeverSeenHasTheSuccessorThatAllOthersFollow() {
+  void adoptsFollowedNodeWhenPrimaryWasNeverSeen() {
     TestCluster cluster =
         new TestCluster()
             .refusesForLong("alpha")
@@ -145,7 +145,7 @@ class SuccessionTest {
 
   /** The control database lost its last second, and the program was started anew. */
   @Test
-  void anOldPrimaryThatCameBackAfterThePromotionIsOneByOldRecordsOnly() {
+  void prefersSuccessorOverPrimaryStartedAfterPromotion() {
     TestCluster cluster =
         new TestCluster()
             .writes("beta", 2000, 2)
@@ -162,7 +162,7 @@ class SuccessionTest {
 
   /** Both nodes that are left take writes, and nobody saw which of them began first. */
   @Test
-  void whoeverWasPromotedBeforeThePrimaryWasStartedMayCount() {
+  void treatsNodePromotedBeforePrimaryStartAsPossibleSuccessor() {
     TestCluster cluster =
         new TestCluster()
             .writes("beta", 2000, 2)
@@ -184,7 +184,7 @@ class SuccessionTest {
 
   /** Beta was promoted to try something, and gamma follows it; alpha is restarted hours later. */
   @Test
-  void aCopyWithAFollowerDoesNotTakeThePlaceOfAPrimaryThatWentOnBesideIt() {
+  void rejectsIndependentCopyWithFollower() {
     TestCluster copied =
         new TestCluster()
             .writes("alpha", 1000)
@@ -206,7 +206,7 @@ class SuccessionTest {
 
   /** The program may not read history files, which say when beta was promoted. */
   @Test
-  void norWhereNobodyKnowsWhenItWasPromoted() {
+  void rejectsIndependentCopyWithUnknownPromotionTime() {
     ClusterObservations refuses =
         new TestCluster()
             .writes("alpha", 1000)
@@ -218,7 +218,7 @@ class SuccessionTest {
 
     assertThat(name(refuses, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
     assertThat(name(refuses, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(Succession.whyNobody(refuses)).contains("beta takes writes on timeline 2", "alpha");
+    assertThat(Succession.whyNobody(refuses)).contains("beta accepts writes on timeline 2", "alpha");
 
     assertThat(name(TestCluster.dead().writes("beta", 1100, 2).observations(), Kind.PRIMARY_DEAD))
         .as("promoted by hand after alpha's death")
@@ -227,7 +227,7 @@ class SuccessionTest {
 
   /** The observer was started after the promotion, in the middle of a switchover. */
   @Test
-  void besideAPrimaryWithoutWritersWhoeverTakesWritesWasPromotedInItsPlace() {
+  void detectsExternalPromotionWhilePrimaryIsFenced() {
     TestCluster cluster = new TestCluster().readOnly("alpha", 1000, 1).writes("beta", 1100, 2);
     ClusterObservations seen = again(cluster.observations(), cluster, "alpha");
 
@@ -245,7 +245,7 @@ class SuccessionTest {
   }
 
   @Test
-  void whoeverTookThePlaceKeepsItWhenTheOldPrimaryReturns() {
+  void keepsSuccessorWhenFormerPrimaryReturns() {
     ClusterObservations gone = TestCluster.dead().writes("beta", 1100, 2).observations();
     ClusterObservations kept = Succession.kept(gone, Kind.PRIMARY_DEAD, TestCluster.NOW);
     ClusterObservations back =
@@ -261,7 +261,7 @@ class SuccessionTest {
 
   /** It would go on without the rows that were written meanwhile. */
   @Test
-  void alsoWhileItIsRestartedBesideAnOldPrimary() {
+  void keepsSuccessorDuringItsRestart() {
     TestCluster cluster =
         TestCluster.healthy().writes("beta", 1100, 2).refusesFor("beta", Duration.ofMinutes(1));
     ClusterObservations old = cluster.writes("alpha", 1200).observations();
@@ -271,12 +271,12 @@ class SuccessionTest {
     assertThat(
             Diagnoser.diagnose(old.succeeded(cluster.node("beta").id()), TestCluster.NOW)
                 .evidence())
-        .contains("beta has taken the place of alpha", "an order to adopt name alpha");
+        .contains("beta has replaced alpha", "adopting alpha");
     assertThat(name(later.succeeded(cluster.node("beta").id()), Kind.HEALTHY)).isEqualTo("nobody");
   }
 
   @Test
-  void butNotWhereItWasReplacedItself() {
+  void forgetsSuccessorThatWasReplaced() {
     TestCluster cluster =
         TestCluster.dead()
             .writes("beta", 1100, 2)
@@ -288,7 +288,7 @@ class SuccessionTest {
   }
 
   @Test
-  void untilItIsAStandbyOrTheRecordsHaveAnotherTerm() {
+  void forgetsSuccessorAfterDemotionOrNewTerm() {
     TestCluster cluster = TestCluster.healthy().streams("beta", 1100, 2, "alpha");
     ClusterObservations seen = cluster.observations().succeeded(cluster.node("beta").id());
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WaitForNobodyTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "*", "ANY 1 (a, b)", "FIRST 2 (\"a b\", \"c\"\"d\")"})
-  void whatItTookThePlaceOfCanBePutBack(String names) {
+  void preservesPreviousValue(String names) {
     String nobody = WaitForNobody.insteadOf(names, 8);
 
     assertThat(WaitForNobody.isIn(nobody)).isTrue();
@@ -18,7 +18,7 @@ class WaitForNobodyTest {
   }
 
   @Test
-  void whereNothingStoodNothingIsPutBack() {
+  void restoresNothingWhenPreviouslyUnset() {
     String nobody = WaitForNobody.insteadOf(null, 8);
 
     assertThat(WaitForNobody.isIn(nobody)).isTrue();
@@ -27,19 +27,19 @@ class WaitForNobodyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "\"", "null", "*", "ANY 1 (failover)"})
-  void whatPeopleSetIsNotTakenForIt(String names) {
+  void doesNotMistakeUserValueForFence(String names) {
     assertThat(WaitForNobody.isIn(names)).isFalse();
   }
 
   @Test
-  void tellsOfWhichTermItIs() {
+  void parsesTerm() {
     assertThat(WaitForNobody.termOf(WaitForNobody.insteadOf("ANY 1 (a, b)", 12))).hasValue(12);
     assertThat(WaitForNobody.termOf(WaitForNobody.insteadOf(null, 3))).hasValue(3);
     assertThat(WaitForNobody.termOf("ANY 1 (a, b)")).isEmpty();
   }
 
   @Test
-  void anotherTermTakesItOverWithWhatItReplaced() {
+  void newTermKeepsOriginalValue() {
     String taken = WaitForNobody.insteadOf(WaitForNobody.insteadOf("ANY 1 (*)", 8), 12);
 
     assertThat(WaitForNobody.isOf(taken, 12)).isTrue();
@@ -50,7 +50,7 @@ class WaitForNobodyTest {
   }
 
   @Test
-  void aFenceTakesTheLevelOfCommitsAlongAndIsOfNoTerm() {
+  void fenceStoresCommitLevelAndHasNoTerm() {
     String fenced = WaitForNobody.insteadOf("ANY 1 (*)", "off", OptionalLong.empty());
     String again = WaitForNobody.insteadOf(fenced, null, OptionalLong.empty());
 

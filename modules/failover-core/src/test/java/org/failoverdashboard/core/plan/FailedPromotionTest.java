@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FailedPromotionTest extends DeadPrimary {
   /** Scenario 20. What beta held was read: gamma holds as much, so nothing is lost. */
   @Test
-  void whenThePromotedServerDiesTheNextOneIsPromotedInTheSameTerm() throws InterruptedException {
+  void promotesNextCandidateInSameTermWhenPromotedNodeDies() throws InterruptedException {
     world.afterIntent = () -> world.server("beta").down = world.promotions.isEmpty();
 
     FailoverEnd end = failover().carryOn(Progress.NONE);
@@ -23,7 +23,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Gamma lacks rows that beta may have acknowledged: a person decides. */
   @Test
-  void whenTheNextOneHoldsLessTheFailoverWaits() throws InterruptedException {
+  void suspendsWhenNextCandidateHasLessWal() throws InterruptedException {
     world.server("beta").position = 1010;
     world.afterIntent = () -> world.server("beta").down = true;
 
@@ -35,7 +35,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. It may only be this observer that lost the promoted server. */
   @Test
-  void withoutProofThatThePromotedServerIsDeadNobodyElseIsPromoted() throws InterruptedException {
+  void promotesNoSecondNodeWithoutProofOfDeath() throws InterruptedException {
     world.deathIsProved = false;
     world.afterIntent = () -> world.server("beta").down = true;
 
@@ -55,7 +55,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Gamma streamed from beta for a moment, and holds all that beta had. */
   @Test
-  void whoFollowedThePromotedServerThatDiedIsPromotedNext() throws InterruptedException {
+  void promotesFollowerOfDeadCandidate() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(2));
 
     assertThat(failover().carryOn(Progress.NONE))
@@ -65,7 +65,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. That beta was promoted is known by gamma only. */
   @Test
-  void alsoWhereNobodyHeardThatItWasPromoted() throws InterruptedException {
+  void promotesFollowerWhenPromotionResponseWasLost() throws InterruptedException {
     world.onCall("promote beta", () -> gammaFollowedBetaThatDied(2));
 
     assertThat(failover().carryOn(Progress.NONE))
@@ -73,7 +73,7 @@ final class FailedPromotionTest extends DeadPrimary {
   }
 
   @Test
-  void whoFollowedAnotherIsNot() throws InterruptedException {
+  void rejectsFollowerOfUnrelatedTimeline() throws InterruptedException {
     world.onCall("prove beta", () -> gammaFollowedBetaThatDied(3));
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
@@ -82,7 +82,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Beta's timeline and delta's bear the same number, and are not the same. */
   @Test
-  void whoFollowedTheOneThatDiedDoesNotFollowAnother() throws InterruptedException {
+  void keepsFollowerOfDeadCandidateDetached() throws InterruptedException {
     TestCluster four =
         TestCluster.dead()
             .joined("delta")
@@ -105,7 +105,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 20. Gamma may have confirmed to beta what delta lacks. */
   @Test
-  void whoStillReceivesFromTheOneThatDiedProvesNothing() throws InterruptedException {
+  void ignoresPositionOfStandbyStillStreamingFromDeadCandidate() throws InterruptedException {
     TestCluster four =
         TestCluster.dead()
             .joined("delta")
@@ -128,7 +128,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** What it fetches from its archive does not come, say. */
   @Test
-  void whoIsHeldUpInRecoveryIsFencedThereAndAnotherIsPromoted() throws InterruptedException {
+  void fencesAndReplacesCandidateStuckInRecovery() throws InterruptedException {
     world.server("beta").heldUp = true;
 
     assertThat(failover().carryOn(Progress.NONE))
@@ -151,7 +151,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Its timeline is its own by then, and competes with nobody's. */
   @Test
-  void alsoWhoHangsAfterItBeganItsOwnTimeline() throws InterruptedException {
+  void replacesCandidateStuckAfterTimelineSwitch() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.onCall("promote beta", () -> world.server("beta").timeline = 2);
 
@@ -164,7 +164,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Whoever begins anew has to ask the same slow archive for every file again. */
   @Test
-  void whoFetchesFilesIsNotReplacedByOneThatHasToFetchThemAsWell() throws InterruptedException {
+  void keepsCandidateWhenReplacementAlsoWaitsForArchive() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("gamma").heldUpBy = "its restore_command is running";
     world.onCall(
@@ -179,7 +179,7 @@ final class FailedPromotionTest extends DeadPrimary {
   }
 
   @Test
-  void whoFollowedTheOneThatIsHeldUpHoldsAsMuchByThen() throws InterruptedException {
+  void promotesStandbyThatCaughtUpFromStuckCandidate() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("beta").position = 1010;
     cluster.synchronous("").maxLossBytes(1_000);
@@ -190,7 +190,7 @@ final class FailedPromotionTest extends DeadPrimary {
   }
 
   @Test
-  void whoIsHeldUpIsWaitedForWhileNobodyElseHoldsAsMuch() throws InterruptedException {
+  void waitsForStuckCandidateWithMostWal() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("beta").position = 1010;
     cluster.synchronous("").maxLossBytes(1_000);
@@ -204,14 +204,14 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Whatever holds beta up may do so for ever, and alpha was fenced only when it came back. */
   @Test
-  void anOldPrimaryThatIsBackServesAgainWhileNobodyCanBePromoted() throws InterruptedException {
+  void unfencesReturnedPrimaryWhenPromotionIsStuck() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("beta").position = 1010;
     cluster.synchronous("").maxLossBytes(1_000);
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha is back instead"));
+        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -221,7 +221,7 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whoever ordered it away from a primary that answers does not get that one back. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void soItDoesWhenAnotherObserverCarriesTheFailoverOn(boolean ordered)
+  void unfencesReturnedPrimaryInResumedFailover(boolean ordered)
       throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("beta").upstream = "";
@@ -242,7 +242,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** It may have acknowledged something before the fence was in force. */
   @Test
-  void whoLeavesRecoveryBeforeItIsFencedThereIsThePrimary() throws InterruptedException {
+  void keepsCandidateThatLeavesRecoveryBeforeFencing() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.onCall("fence beta", () -> world.server("beta").heldUp = false);
 
@@ -253,7 +253,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Its answer would be waited for in vain, while nobody takes writes. */
   @Test
-  void thePromotedServerThatDiedIsNotAskedAgain() throws InterruptedException {
+  void doesNotQueryDeadCandidateAgain() throws InterruptedException {
     world.onCall("promote beta", () -> world.server("beta").down = true);
 
     assertThat(failover().carryOn(Progress.NONE))
@@ -264,7 +264,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** It may have left recovery by now. */
   @Test
-  void whoIsHeldUpIsNotReplacedUntilItTellsWhereItStands() throws InterruptedException {
+  void keepsStuckCandidateWhileItsPositionIsUnknown() throws InterruptedException {
     cluster.maxLossBytes(1_000);
     world.server("beta").heldUp = true;
     world.onCall(
@@ -284,7 +284,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Each try takes four seconds. */
   @Test
-  void afterTwelveSecondsOneThatFetchesFilesIsTriedAllTheSame() throws InterruptedException {
+  void triesSlowReplacementAfterTwelveSeconds() throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("gamma").heldUpBy = "its restore_command is running";
 
@@ -296,20 +296,20 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** The order was given while it was away: it is not meant to leave the cluster without any. */
   @Test
-  void anOldPrimaryThatCameBackServesAgainAlsoWhereTheFailoverWasOrdered()
+  void unfencesReturnedPrimaryInManualFailover()
       throws InterruptedException {
     cluster.ordered();
     alphaReturnsWhileBetaIsHeldUp();
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha is back instead"));
+        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.server("alpha").fenced).isFalse();
   }
 
   /** Whoever still watched it would fence it again. */
   @Test
-  void anOldPrimaryIsWatchedNoMoreWhenItsFenceIsLifted() throws InterruptedException {
+  void stopsFencingAttemptsBeforeUnfencing() throws InterruptedException {
     alphaReturnsWhileBetaIsHeldUp();
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
@@ -332,7 +332,7 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** Scenario 9. Found only when the standbys were cut and read. */
   @Test
-  void aStandbyOnALaterTimelineStopsTheFailover() throws InterruptedException {
+  void abandonsWhenStandbyHasLaterTimeline() throws InterruptedException {
     world.server("gamma").timeline = 2;
     world.server("gamma").position = 2_000;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FailoverFenceTest extends DeadPrimary {
   /** An earlier leader intended to promote it, and the old primary is there again. */
   @Test
-  void anOldPrimaryIsFencedAlsoWhereAPromotionIsFinished() throws InterruptedException {
+  void fencesFormerPrimaryWhenResumingPromotion() throws InterruptedException {
     world.server("alpha").down = false;
     world.promoting = cluster.node("beta").id();
     world.server("beta").upstream = "";
@@ -23,7 +23,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void nothingIsUnderWayWithTheOldPrimaryWhenAllIsGivenBack() throws InterruptedException {
+  void cancelsFencingBeforeRollback() throws InterruptedException {
     world.server("gamma").down = true;
 
     failover().carryOn(Progress.NONE);
@@ -32,7 +32,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void anOldPrimaryThatAnswersIsFencedBeforeAnyoneIsPromoted() throws InterruptedException {
+  void fencesReachablePrimaryBeforePromotion() throws InterruptedException {
     world.server("alpha").down = false;
     cluster.synchronous("").maxLossBytes(1);
 
@@ -48,7 +48,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void anOldPrimaryThatReturnsWhileAnotherIsPromotedIsFenced() throws InterruptedException {
+  void fencesPrimaryThatReturnsDuringPromotion() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
 
@@ -62,7 +62,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void anOldPrimaryThatReturnsWhileTheOthersFollowIsFenced() throws InterruptedException {
+  void fencesPrimaryThatReturnsDuringRepointing() throws InterruptedException {
     world.onCall("record PUBLISH beta", () -> world.server("alpha").down = false);
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -72,7 +72,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** It has its writers back, and was lost before the switchover could end. */
   @Test
-  void alsoWhereTheFailoverGrewOutOfASwitchover() throws InterruptedException {
+  void fencesReturningPrimaryWhenSwitchoverBecameFailover() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
     world.afterIntent = () -> world.server("alpha").down = false;
     Claim switchover =
@@ -88,7 +88,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** Whether it did is not known: it refused connections when it was asked. */
   @Test
-  void aFenceThatAnEarlierLeaderMayHaveRaisedIsRaisedAgainWhenItReturns()
+  void repeatsFenceOfPreviousLeaderWhenPrimaryReturns()
       throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
     world.intents.add("FENCE alpha");
@@ -102,20 +102,20 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** It may have done what was asked of it, and only its answer be missing. */
   @Test
-  void givingUpWaitsForAnOldPrimaryThatMayBeFenced() throws InterruptedException {
+  void rollbackWaitsForPossiblyFencedPrimary() throws InterruptedException {
     world.server("alpha").down = false;
     world.server("alpha").silent = true;
     world.server("gamma").down = true;
 
     assertThat(failover().carryOn(Progress.NONE))
         .isEqualTo(
-            new FailoverEnd.Suspended("the old primary may be fenced, and it does not answer"));
+            new FailoverEnd.Suspended("the former primary may be fenced and could not be unfenced"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
 
   /** A disk that is full, say, lets it be neither cut nor given anything back. */
   @Test
-  void aStandbyThatCannotBeChangedHoldsNobodyUpOnceThePrimaryServes() throws InterruptedException {
+  void rollbackSkipsBrokenStandbyWhenPrimaryIsBack() throws InterruptedException {
     world.kept.put(cluster.node("gamma").id(), "host=alpha");
     world.server("gamma").down = true;
     Progress begun = world.progress(claim(cluster));
@@ -127,7 +127,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void givingUpWaitsForTheControlDatabase() throws InterruptedException {
+  void rollbackWaitsForControlDatabase() throws InterruptedException {
     world.databaseDown = true;
 
     assertThat(failover().giveUp(Progress.NONE, "primary-back", "it is back"))
@@ -135,7 +135,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void refusalIsProofThatTheOldPrimaryAcknowledgesNothing() throws InterruptedException {
+  void reportsStoppedPrimaryAsFenced() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -147,7 +147,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** Cut off with its clients, the old primary would go on answering them. */
   @Test
-  void theQuorumDoesNotFenceThoseWhoDoNotWaitForIt() throws InterruptedException {
+  void quorumDoesNotFenceAsynchronousRoles() throws InterruptedException {
     cluster.exempt("ROLE app").maintenance("alpha");
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -159,7 +159,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** They wait until a standby has written what they commit. */
   @Test
-  void whoWaitsForLessThanADiskIsFencedToo() throws InterruptedException {
+  void quorumFencesRemoteWriteCommits() throws InterruptedException {
     cluster.exempt("ROLE batch (remote_write)").maintenance("alpha");
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -168,7 +168,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void itsOldPrimaryIsFencedWhereItAnswers() throws InterruptedException {
+  void reportsFenceOfReachablePrimary() throws InterruptedException {
     cluster.exempt("ROLE batch (remote_write)").synchronous("").maxLossBytes(1);
     world.server("alpha").down = false;
 
@@ -180,7 +180,7 @@ final class FailoverFenceTest extends DeadPrimary {
   /** Read-only is a default, which they may turn off, and no standby has to confirm them. */
   @ParameterizedTest
   @ValueSource(strings = {"", "ANY 1 (alpha, beta, gamma)"})
-  void norDoesTheFenceOfAnOldPrimaryThatAnswers(String synchronous) throws InterruptedException {
+  void fenceDoesNotCoverAsynchronousRoles(String synchronous) throws InterruptedException {
     cluster.exempt("ROLE app").synchronous(synchronous).maxLossBytes(1);
     world.server("alpha").down = false;
 
@@ -193,7 +193,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void fencingIsNotToldWhereNothingProvesIt() throws InterruptedException {
+  void reportsNoFenceWithoutEvidence() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1).maintenance("alpha");
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -204,7 +204,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void givingUpLiftsTheFence() throws InterruptedException {
+  void rollbackUnfencesPrimary() throws InterruptedException {
     world.server("alpha").down = false;
     world.server("gamma").down = true;
 
@@ -217,7 +217,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void aFenceThatAnEarlierLeaderMayHaveRaisedIsLiftedBeforeGivingUpEnds()
+  void rollbackRemovesFenceOfPreviousLeader()
       throws InterruptedException {
     world.intents.add("FENCE alpha");
 

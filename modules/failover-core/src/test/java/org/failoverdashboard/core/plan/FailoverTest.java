@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The steps of a failover, and what is told of them. */
 final class FailoverTest extends DeadPrimary {
   private static final String BY_QUORUM =
-      "fenced: cut from its synchronous standbys, it can acknowledge nothing that waits";
+      "fenced: its synchronous standbys are detached, so it cannot acknowledge synchronous commits";
 
   @Test
-  void theFurthestStandbyIsPromotedAndTheOthersFollowIt() throws InterruptedException {
+  void promotesMostAdvancedStandbyAndRepointsOthers() throws InterruptedException {
     world.server("gamma").position = 1010;
 
     FailoverEnd end = failover().carryOn(Progress.NONE);
@@ -29,7 +29,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whatIsSeenOfThePromotedAndItsFollowersIsKnownToWhoeverJudgesItsDeath()
+  void reportsNewTopologyToMonitoring()
       throws InterruptedException {
     failover().carryOn(Progress.NONE);
 
@@ -37,7 +37,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void thePhasesAreToldInTheirOrder() throws InterruptedException {
+  void reportsPhasesInOrder() throws InterruptedException {
     FailoverEnd end = failover().carryOn(Progress.NONE);
 
     assertThat(end).isInstanceOf(FailoverEnd.Completed.class);
@@ -60,7 +60,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whenNobodyMayBePromotedEveryUpstreamIsGivenBack() throws InterruptedException {
+  void reattachesStandbysWhenPromotionIsRefused() throws InterruptedException {
     world.server("gamma").down = true;
 
     FailoverEnd end = failover().carryOn(Progress.NONE);
@@ -75,13 +75,13 @@ final class FailoverTest extends DeadPrimary {
 
   /** Whoever has more than the new primary may hold the only copy of it otherwise. */
   @Test
-  void thatNothingWasLostIsRecorded() throws InterruptedException {
+  void recordsLosslessPromotion() throws InterruptedException {
     failover().carryOn(Progress.NONE);
     assertThat(world.publishedWhole).isTrue();
   }
 
   @Test
-  void whereSomethingMayBeLostNothingElseIsRecorded() throws InterruptedException {
+  void doesNotRecordRiskyPromotionAsLossless() throws InterruptedException {
     world.publishedWhole = true;
     cluster.maintenance("gamma").maxLossBytes(1);
     failover().carryOn(Progress.NONE);
@@ -89,7 +89,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void aNodeInMaintenanceIsNeitherCutNorRepointed() throws InterruptedException {
+  void skipsNodeInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -100,7 +100,7 @@ final class FailoverTest extends DeadPrimary {
   /** Patroni was started there a moment ago, and restarts the primary. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whereAnotherProgramFailsItOverNothingIsBegun(boolean ofThisDatabase)
+  void doesNotStartWhenAnotherManagerIsDetected(boolean ofThisDatabase)
       throws InterruptedException {
     world.server("gamma").manager = "Patroni";
     world.server("gamma").database = ofThisDatabase ? "db" : "another";
@@ -117,7 +117,7 @@ final class FailoverTest extends DeadPrimary {
 
   /** One that somebody works on may be silent: waiting for its answer would be for nothing. */
   @Test
-  void whatStandbysStreamFromIsAskedOnceAndOfNoneInMaintenance() throws InterruptedException {
+  void readsUpstreamsOnceExceptInMaintenance() throws InterruptedException {
     cluster.maintenance("gamma").maxLossBytes(1);
 
     FailoverEnd end = failover().begin(Failover.ask(cluster.electorate(), world, world));
@@ -128,7 +128,7 @@ final class FailoverTest extends DeadPrimary {
 
   /** Gamma's address serves another cluster by now, as after an upgrade to new servers. */
   @Test
-  void aStandbyOfAnotherDatabaseIsNeitherCutNorChosenNorTurned() throws InterruptedException {
+  void skipsStandbyOfAnotherCluster() throws InterruptedException {
     cluster.maxLossBytes(1);
     world.server("gamma").database = "another";
     world.server("gamma").position = 2_000;
@@ -141,7 +141,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whoServesAnotherDatabaseSinceItWasCutIsNotTurned() throws InterruptedException {
+  void doesNotRepointNodeWhoseSystemIdentifierChanged() throws InterruptedException {
     beganWithBoth();
     world.server("gamma").database = "another";
     world.server("gamma").upstream = "host=elsewhere";
@@ -154,7 +154,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whoServesAnotherDatabaseSinceItWasCutIsNotWaitedForWhenAllIsGivenBack()
+  void rollbackSkipsNodeWhoseSystemIdentifierChanged()
       throws InterruptedException {
     beganWithBoth();
     world.server("gamma").database = "another";
@@ -169,7 +169,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whoServesAnotherDatabaseSinceItWasChosenIsNotPromoted() throws InterruptedException {
+  void doesNotPromoteNodeWhoseSystemIdentifierChanged() throws InterruptedException {
     beganWithBoth();
     world.server("beta").database = "another";
     world.promoting = cluster.node("beta").id();
@@ -177,7 +177,7 @@ final class FailoverTest extends DeadPrimary {
     assertThat(failover().carryOn(world.progress(claim(cluster))))
         .isInstanceOfSatisfying(
             FailoverEnd.Suspended.class,
-            it -> assertThat(it.reason()).contains("beta holds another database than alpha"));
+            it -> assertThat(it.reason()).contains("beta has a different system identifier than alpha"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.published).isNull();
   }
@@ -189,7 +189,7 @@ final class FailoverTest extends DeadPrimary {
     "host=earlier user=copy, host='alpha' user='copy' port='5432'",
     "'',                     ''"
   })
-  void aStandbyThatWasFoundCutIsGivenItsLastUpstreamTurnedToThePrimary(String last, String given)
+  void usesStoredUpstreamForAlreadyDetachedStandby(String last, String given)
       throws InterruptedException {
     world.server("beta").upstream = "";
     world.lastUpstream = last;
@@ -209,7 +209,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void aStepThatFailedIsToldAndTheRestGoesOn() throws InterruptedException {
+  void reportsFailedStepAndContinues() throws InterruptedException {
     cluster.maxLossBytes(1);
     world.onCall("cut gamma", () -> world.server("gamma").down = true);
 
@@ -220,7 +220,7 @@ final class FailoverTest extends DeadPrimary {
 
   /** It turns towards beta when its replay has come to the end, maybe in an hour. */
   @Test
-  void theFirstWriteDoesNotWaitForAStandbyThatReplaysLate() throws InterruptedException {
+  void firstWriteDoesNotWaitForDelayedStandby() throws InterruptedException {
     world.server("gamma").heldUpBy =
         Recovery.of(new Lsn(1000), new Lsn(1000), "Timeout/RecoveryApplyDelay", "1h").heldUpBy();
 
@@ -231,7 +231,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void aFirstWriteThatWaitsInVainDoesNotKeepTheNewPrimaryFromBeingPublished()
+  void publishesPrimaryWhenFirstWriteTimesOut()
       throws InterruptedException {
     world.standbysAcknowledge = false;
 
@@ -245,7 +245,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void aWriteThatOnlyTheServerItselfHoldsIsNotAcknowledged() throws InterruptedException {
+  void localWriteDoesNotCountAsAcknowledged() throws InterruptedException {
     world.acknowledged = Servers.Proof.LOCAL;
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -257,7 +257,7 @@ final class FailoverTest extends DeadPrimary {
 
   /** Its own settings may be others than its primary's were. */
   @Test
-  void whereCommitsWaitForNobodyTheLocalWriteIsAcknowledged() throws InterruptedException {
+  void localWriteSufficesWithAsynchronousReplication() throws InterruptedException {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.local = Servers.Proof.ACKNOWLEDGED;
 
@@ -269,7 +269,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whenTheStandbysStreamTheWriteIsProvedOnceMoreAndTold() throws InterruptedException {
+  void repeatsWriteCheckOnceStandbysStream() throws InterruptedException {
     world.standbysAcknowledge = false;
     world.onCall("record PUBLISH beta", () -> world.standbysAcknowledge = true);
 

@@ -57,7 +57,7 @@ class FakeWorld implements Servers, Ledger, Together, FailoverReport, Counsel {
     /** It would be held up as well, were it promoted. */
     @Nullable String heldUpBy;
 
-    /** Who still sends it WAL after it was cut. */
+    /** Who still sends it WAL after it was detached. */
     @Nullable HostPort receivesFrom;
   }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Intents grow old, proof is lost, leaders die. */
 final class InterruptedFailoverTest extends DeadPrimary {
   @Test
-  void intentsThatAreOlderThanASecondAreRecordedAgain() throws InterruptedException {
+  void renewsIntentsOlderThanOneSecond() throws InterruptedException {
     world.afterIntent = () -> time.sleep(PATIENCE.intent());
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -18,7 +18,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void youngerOnesAreNot() throws InterruptedException {
+  void doesNotRenewRecentIntents() throws InterruptedException {
     time.step = Duration.ZERO;
     world.server("alpha").down = false;
     world.afterIntent = () -> time.sleep(PATIENCE.intent().minusNanos(1));
@@ -29,7 +29,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whoNoLongerLeadsDoesNothing() throws InterruptedException {
+  void doesNothingAfterLosingLeadership() throws InterruptedException {
     world.leading = false;
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Suspended.class);
@@ -39,7 +39,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void anIntentThatTookTooLongToRecordIsNotActedOn() throws InterruptedException {
+  void doesNotActOnSlowlyRecordedIntent() throws InterruptedException {
     time.step = PATIENCE.intent();
 
     FailoverEnd end = failover().carryOn(Progress.NONE);
@@ -49,7 +49,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void aStandbyThatSomebodyHasRepointedSinceIsNotPromoted() throws InterruptedException {
+  void doesNotPromoteRepointedStandby() throws InterruptedException {
     world.server("beta").upstream = "host=gamma";
     world.promoting = cluster.node("beta").id();
 
@@ -60,7 +60,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void givingUpRestoresWhatTheEarlierLeaderCut() throws InterruptedException {
+  void rollbackReattachesStandbysOfPreviousAttempt() throws InterruptedException {
     world.server("beta").upstream = "";
     world.kept.put(cluster.node("beta").id(), "host=alpha");
 
@@ -73,7 +73,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Its commits wait for alpha, which is dead: they would wait for ever. */
   @Test
-  void whereNoSynchronousStandbyCanExistTheWriteIsProvedLocallyAndThatIsTold()
+  void verifiesWriteLocallyWithoutSynchronousStandby()
       throws InterruptedException {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.standbysAcknowledge = false;
@@ -88,12 +88,12 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void withoutProofACutQuorumIsEnoughToGoOn() throws InterruptedException {
+  void continuesWithoutProofWhenQuorumIsDetached() throws InterruptedException {
     assertThat(failover().carryOnUnproved(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
   }
 
   @Test
-  void withoutProofAndQuorumEverythingIsGivenBack() throws InterruptedException {
+  void rollsBackWithoutProofOrQuorum() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
 
     assertThat(failover().carryOnUnproved(Progress.NONE))
@@ -106,7 +106,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** The cut stops those who wait for the quorum, and nobody else. */
   @Test
-  void withoutProofEverythingIsGivenBackAlsoWhereSomebodyDoesNotWait() throws InterruptedException {
+  void rollsBackWithoutProofWhenRoleIsAsynchronous() throws InterruptedException {
     cluster.exempt("ROLE app");
 
     assertThat(failover().carryOnUnproved(Progress.NONE))
@@ -116,7 +116,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whatForbidsAPromotionAfterTheCutForbidsIt() throws InterruptedException {
+  void vetoAfterDetachPreventsPromotion() throws InterruptedException {
     world.objection = new Veto("paused", "the cluster is paused", "resume it");
 
     assertThat(failover().carryOn(Progress.NONE))
@@ -127,7 +127,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 18. Between the record and its effect another observer has taken over. */
   @Test
-  void whoWasPausedAfterRecordingAnIntentActsOnNothingStale() throws InterruptedException {
+  void suspendedInstanceDoesNotActOnStaleIntent() throws InterruptedException {
     world.afterIntent =
         () -> {
           time.nanos += Duration.ofSeconds(30).toNanos();
@@ -142,7 +142,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 18. Nobody has taken over: the intent is recorded again, then acted on. */
   @Test
-  void whoWasPausedAndStillLeadsRecordsTheIntentAgain() throws InterruptedException {
+  void suspendedLeaderRenewsIntent() throws InterruptedException {
     world.afterIntent = () -> time.nanos += Duration.ofSeconds(30).toNanos();
 
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
@@ -154,7 +154,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 10: two leaders die, one after the other, wherever they are. */
   @Test
-  void whereverTwoLeadersDieTheThirdFinishes() throws InterruptedException {
+  void completesAfterTwoLeaderCrashesAtAnyStep() throws InterruptedException {
     int calls = callsOfAWholeFailover();
     for (int first = 1; first <= calls; first++) {
       for (int second = 1; second <= 6; second++) {
@@ -187,7 +187,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 10: the leader dies before every single call; another carries on. */
   @Test
-  void whereverTheLeaderDiesAnotherFinishesAndNobodyIsPromotedTwice() throws InterruptedException {
+  void promotesOnceAfterLeaderCrashAtAnyStep() throws InterruptedException {
     int calls = callsOfAWholeFailover();
     for (int death = 1; death <= calls; death++) {
       FakeWorld interrupted = new FakeWorld(cluster);
@@ -205,7 +205,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Scenario 12: the control database goes away before every single call. */
   @Test
-  void withoutTheControlDatabaseNoStepIsBegun() throws InterruptedException {
+  void startsNoStepWithoutControlDatabase() throws InterruptedException {
     int calls = callsOfAWholeFailover();
     for (int loss = 1; loss <= calls; loss++) {
       FakeWorld interrupted = new FakeWorld(cluster);

@@ -102,7 +102,7 @@ final class LivingWorld extends FakeWorld implements SwitchoverReport {
   public Reading cut(Node standby, Duration patience) throws ServerException {
     Reading cut = super.cut(standby, patience);
     if (insists && standby.name().equals("beta")) {
-      throw new ServerException(false, "somebody goes on writing on alpha");
+      throw new ServerException(false, "a client keeps writing on alpha");
     }
     return cut;
   }

@@ -29,7 +29,7 @@ class MandateTest {
           FRESH);
 
   @Test
-  void aRecordThatTakesASecondIsTriedThriceAndThenNotActedOn() {
+  void failsAfterThreeSlowWrites() {
     assertThatExceptionOfType(LedgerException.class)
         .isThrownBy(() -> mandate.intend(cut, () -> recordTakes(FRESH)))
         .satisfies(slow -> assertThat(slow.kind()).isEqualTo(LedgerException.Kind.UNAVAILABLE));
@@ -39,14 +39,14 @@ class MandateTest {
   }
 
   @Test
-  void oneThatTakesALittleLessIsTold() throws LedgerException {
+  void acceptsWriteJustUnderTimeLimit() throws LedgerException {
     mandate.intend(cut, () -> recordTakes(FRESH.minusNanos(1)));
 
     assertThat(world.told).containsExactly("CUT [beta]");
   }
 
   @Test
-  void anIntentOfASecondAgoIsRecordedAgainBeforeItIsActedOn() throws Exception {
+  void renewsExpiredIntentBeforeStep() throws Exception {
     mandate.intend(cut);
     time.sleep(FRESH.minusNanos(1));
     mandate.renew(Step.CUT, cluster.node("beta"));

@@ -21,7 +21,7 @@ class OldPrimaryTest {
   private final OldPrimary old = old(later);
 
   @Test
-  void whoeverLeavesFencesItNoMore() throws InterruptedException {
+  void stopsFencingWhenCancelled() throws InterruptedException {
     old.watchFor(Duration.ofSeconds(1));
     world.server("alpha").down = false;
 
@@ -32,7 +32,7 @@ class OldPrimaryTest {
   }
 
   @Test
-  void theFirstAttemptIsStoppedAsWell() throws InterruptedException {
+  void cancelsFirstFencingAttempt() throws InterruptedException {
     old.tryToFence();
 
     old.leave();
@@ -41,7 +41,7 @@ class OldPrimaryTest {
   }
 
   @Test
-  void itIsTriedBesideTheCutOnce() throws InterruptedException {
+  void startsInitialAttemptOnlyOnce() throws InterruptedException {
     old.tryToFence();
     old.tryToFence();
 
@@ -50,7 +50,7 @@ class OldPrimaryTest {
 
   /** At 250, at 500 and at 750 ms, which is the end: it has just been tried. */
   @Test
-  void itIsWatchedForAsLongAsSaid() {
+  void retriesUntilDeadline() {
     old(world).watchFor(Duration.ofMillis(750));
 
     assertThat(world.log).filteredOn("fence alpha"::equals).hasSize(3);
@@ -58,7 +58,7 @@ class OldPrimaryTest {
   }
 
   @Test
-  void onceItIsFencedItIsLeftAlone() {
+  void stopsRetryingOnceFenced() {
     world.server("alpha").down = false;
 
     old(world).watchFor(Duration.ofMillis(750));

@@ -20,7 +20,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void givingWayGivesTheUpstreamsBackAndWaitsForNoStandby() throws InterruptedException {
+  void yieldingReattachesWithoutWaitingForStandbys() throws InterruptedException {
     world.server("gamma").down = true;
 
     assertThat(failover().giveWay(begun, "by-hand", "somebody was promoted"))
@@ -31,7 +31,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void whoeverIsHeldBackIsFencedBeforeAnybodyStreamsAgain() throws InterruptedException {
+  void fencesCandidateBeforeReattachingStandbys() throws InterruptedException {
     world.server("beta").heldUp = true;
 
     assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
@@ -41,7 +41,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void nothingIsGivenBackWhileTheChosenOneMayHaveBeenPromoted() throws InterruptedException {
+  void doesNotRollBackWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").silent = true;
 
     assertThat(failover().holdBack(begun, beta)).isInstanceOf(FailoverEnd.Suspended.class);
@@ -50,18 +50,18 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void itIsNotLeftToOthersWhileTheChosenOneMayHaveBeenPromoted() throws InterruptedException {
+  void doesNotHandOverWhileCandidateMayBePromoted() throws InterruptedException {
     world.server("beta").silent = true;
 
     assertThat(failover().leave(beta, Failover.MANAGED, "Patroni decides"))
-        .isEqualTo(new FailoverEnd.Suspended("beta was to be promoted, and may have been"));
+        .isEqualTo(new FailoverEnd.Suspended("beta was selected for promotion and may have been promoted"));
 
     assertThat(world.state).isEqualTo("RUNNING");
   }
 
   /** Nobody would lift it once the failover has ended. */
   @Test
-  void givingUpWaitsUntilTheFenceOfWhoeverWasHeldBackIsLifted() throws InterruptedException {
+  void rollbackWaitsUntilCandidateIsUnfenced() throws InterruptedException {
     world.server("beta").silent = true;
 
     assertThat(failover().giveUp(begun, beta, Failover.PRIMARY_BACK, "it is back"))
@@ -71,7 +71,7 @@ final class OvertakenFailoverTest extends DeadPrimary {
   }
 
   @Test
-  void withoutTheControlDatabaseAllStaysAsItIs() throws InterruptedException {
+  void changesNothingWithoutControlDatabase() throws InterruptedException {
     world.databaseDown = true;
 
     assertThat(

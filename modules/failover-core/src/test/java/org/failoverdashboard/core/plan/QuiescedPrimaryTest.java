@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a switchover does to the primary, and when that gets its writers back. */
 final class QuiescedPrimaryTest extends LivingPrimary {
   @Test
-  void itIsOnlyQuiescedUntilTheTargetIsPublished() throws InterruptedException {
+  void doesNotFencePrimaryBeforeTargetIsPublished() throws InterruptedException {
     assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
@@ -20,7 +20,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   /** Two would take writes. */
   @ParameterizedTest
   @ValueSource(strings = {"record PUBLISH beta", "record COMPLETED"})
-  void itIsNotReleasedOnceTheTargetWasPromoted(String lostAt) throws InterruptedException {
+  void doesNotReleasePrimaryAfterPromotion(String lostAt) throws InterruptedException {
     world.onCall(lostAt, () -> world.databaseDown = true);
 
     assertThat(switchover().begin())
@@ -32,7 +32,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
 
   /** Whoever leads by now may have promoted the target before it got its upstream back. */
   @Test
-  void itIsNotReleasedByWhoeverLostTheLeadOnTheWayBack() throws InterruptedException {
+  void doesNotReleasePrimaryAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
     world.onCall("restore beta", () -> world.leading = false);
 
@@ -42,7 +42,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   }
 
   @Test
-  void aControlDatabaseThatFellSilentIsNotAskedAgainOnTheWayBack() throws InterruptedException {
+  void rollbackDoesNotRetryUnresponsiveControlDatabase() throws InterruptedException {
     world.onCall(
         "catch up beta",
         () -> {
@@ -58,7 +58,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   }
 
   @Test
-  void thatItCouldNotBeReleasedIsTold() throws InterruptedException {
+  void reportsFailedRelease() throws InterruptedException {
     world.targetStuck = true;
     world.onCall("release alpha", () -> world.server("alpha").silent = true);
 
@@ -68,7 +68,7 @@ final class QuiescedPrimaryTest extends LivingPrimary {
   }
 
   @Test
-  void theNextLeaderTellsThatItReleasesIt() throws InterruptedException {
+  void nextLeaderReportsRelease() throws InterruptedException {
     world.readOnly = true;
 
     assertThat(switchover().carryOn(Progress.NONE, null)).isInstanceOf(FailoverEnd.Abandoned.class);

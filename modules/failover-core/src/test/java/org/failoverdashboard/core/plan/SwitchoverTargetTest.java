@@ -8,16 +8,16 @@ import org.junit.jupiter.api.Test;
 /** How long the target of a switchover is waited for, and what it has to show. */
 final class SwitchoverTargetTest extends LivingPrimary {
   @Test
-  void aTargetThatAnswersTooLateIsToldAsThat() throws InterruptedException {
+  void reportsTargetThatRespondsTooLate() throws InterruptedException {
     world.server("beta").silent = true;
     world.onCall("record CUT", () -> world.server("beta").silent = false);
 
     assertThat(switchover().begin())
-        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta did not answer"));
+        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "beta did not respond"));
   }
 
   @Test
-  void aTargetThatNeedsAMomentToCatchUpIsWaitedFor() throws InterruptedException {
+  void waitsForTargetToCatchUp() throws InterruptedException {
     time.sleep(Duration.ofHours(1));
     world.targetStuck = true;
     world.onCall(
@@ -28,7 +28,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
   /** Nobody can write meanwhile. */
   @Test
-  void aTargetThatIsHeldUpIsWaitedForThreeSeconds() throws InterruptedException {
+  void waitsThreeSecondsForBlockedTarget() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
 
     assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Abandoned.class);
@@ -38,7 +38,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
   /** This observer's lease would end first, and with it the right to release the primary. */
   @Test
-  void withoutTheControlDatabaseItIsNotWaitedForAtAll() throws InterruptedException {
+  void doesNotWaitForTargetWithoutControlDatabase() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
     world.onCall("cut beta", () -> world.databaseDown = true);
 
@@ -49,17 +49,17 @@ final class SwitchoverTargetTest extends LivingPrimary {
   }
 
   @Test
-  void aTargetThatGoesOnReceivingIsNotPromoted() throws InterruptedException {
+  void doesNotPromoteTargetThatStillReceivesWal() throws InterruptedException {
     world.server("beta").receivesFrom = cluster.node("alpha").replicationAddress();
 
     assertThat(switchover().begin())
         .isEqualTo(
             new FailoverEnd.Abandoned(
-                "target-lost", "beta still receives WAL from alpha:5432 after it was cut"));
+                "target-lost", "beta still receives WAL from alpha:5432 after it was detached"));
   }
 
   @Test
-  void thatTheTargetHoldsEverythingIsRecorded() throws InterruptedException {
+  void recordsLosslessSwitchover() throws InterruptedException {
     assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.publishedWhole).isTrue();
@@ -67,7 +67,7 @@ final class SwitchoverTargetTest extends LivingPrimary {
 
   /** They may turn read-only off, and no standby has to confirm them. */
   @Test
-  void thatIsNotRecordedWhereSomebodyWaitsForNoStandby() throws InterruptedException {
+  void doesNotRecordLosslessWithAsynchronousRoles() throws InterruptedException {
     cluster.exempt("ROLE app");
 
     assertThat(switchover().begin()).isInstanceOf(FailoverEnd.Completed.class);

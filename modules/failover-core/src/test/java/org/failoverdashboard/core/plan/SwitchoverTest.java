@@ -13,7 +13,7 @@ class SwitchoverTest {
   private final LivingWorld world = new LivingWorld(cluster);
 
   @Test
-  void theTargetBecomesThePrimaryAndTheOthersFollowIt() throws InterruptedException {
+  void promotesTargetAndRepointsOthers() throws InterruptedException {
     FailoverEnd end = switchover(world).begin();
 
     assertThat(end).isEqualTo(new FailoverEnd.Completed(cluster.node("beta")));
@@ -25,7 +25,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void theStepsComeInTheirOrder() throws InterruptedException {
+  void runsStepsInOrder() throws InterruptedException {
     assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
@@ -38,7 +38,7 @@ class SwitchoverTest {
             "quiesce alpha",
             "catch up beta",
             "cut beta",
-            "fenced: alpha takes no writes, and acknowledges none to sessions that insist",
+            "fenced: alpha is read-only and no longer acknowledges commits",
             "record [PROMOTE, REPOINT, PROVE]",
             "promote beta",
             "writable beta",
@@ -47,7 +47,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void aTargetThatDoesNotCatchUpGivesThePrimaryItsWritabilityBack() throws InterruptedException {
+  void releasesPrimaryWhenTargetDoesNotCatchUp() throws InterruptedException {
     world.targetStuck = true;
 
     FailoverEnd end = switchover(world).begin();
@@ -61,7 +61,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void whereWritersCannotBeTakenAwayNothingIsSwitchedOver() throws InterruptedException {
+  void abandonsWhenQuiesceFails() throws InterruptedException {
     world.writersStay = true;
 
     FailoverEnd end = switchover(world).begin();
@@ -74,7 +74,7 @@ class SwitchoverTest {
 
   /** A session that insists came between the two times that all were ended. */
   @Test
-  void whereWritersComeBackNothingIsSwitchedOver() throws InterruptedException {
+  void abandonsWhenWritersReturn() throws InterruptedException {
     world.onCall(
         "quiesce alpha", () -> world.onCall("quiesce alpha", () -> world.writersStay = true));
 
@@ -87,7 +87,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void aTargetThatWasCutTooEarlyIsNotPromoted() throws InterruptedException {
+  void doesNotPromoteTargetDetachedTooEarly() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").position -= 1_000);
 
     FailoverEnd end = switchover(world).begin();
@@ -96,23 +96,23 @@ class SwitchoverTest {
         .isEqualTo(
             new FailoverEnd.Abandoned(
                 "target-lost",
-                "beta was cut with WAL up to 0/00000028, and that of alpha ends at 0/00000410"));
+                "beta was detached at 0/00000028, but the WAL of alpha ends at 0/00000410"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.alphaTakesWrites()).isTrue();
   }
 
   @Test
-  void whoStillWritesWhenTheTargetIsCutIsNamed() throws InterruptedException {
+  void reportsWriterFoundDuringDetach() throws InterruptedException {
     world.insists = true;
 
     assertThat(switchover(world).begin())
-        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "somebody goes on writing on alpha"));
+        .isEqualTo(new FailoverEnd.Abandoned("target-lost", "a client keeps writing on alpha"));
 
     assertRestored(world, "");
   }
 
   @Test
-  void aTargetOnAnotherTimelineIsNotPromoted() throws InterruptedException {
+  void rejectsTargetOnAnotherTimeline() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").timeline = 2);
 
     assertThat(switchover(world).begin())
@@ -124,7 +124,7 @@ class SwitchoverTest {
 
   /** It was not cut yet, and need not be there to get its upstream back. */
   @Test
-  void aTargetThatDiesBeforeTheCutEndsTheSwitchoverAtOnce() throws InterruptedException {
+  void abandonsWhenTargetDiesBeforeDetach() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("beta").down = true);
 
     FailoverEnd end = switchover(world).begin();
@@ -137,7 +137,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void aTargetThatDoesNotAnswerIsNotWaitedFor() throws InterruptedException {
+  void doesNotWaitForUnresponsiveTarget() throws InterruptedException {
     world.server("beta").down = true;
 
     FailoverEnd end = switchover(world).begin();
@@ -149,7 +149,7 @@ class SwitchoverTest {
 
   /** A primary that nobody writes to still writes WAL of its own. */
   @Test
-  void theEndIsReadWhenTheOthersGetNoMoreOfIt() throws InterruptedException {
+  void readsFinalPositionAfterDetachingOthers() throws InterruptedException {
     assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
@@ -158,7 +158,7 @@ class SwitchoverTest {
 
   /** Its replay waits for a report, say, and its receiver goes on until that has ended. */
   @Test
-  void aStandbyThatGoesOnReceivingHoldsNoMoreThanTheTarget() throws InterruptedException {
+  void keepsReceivingStandbyFromOvertakingTarget() throws InterruptedException {
     world.server("gamma").receivesFrom = cluster.node("alpha").replicationAddress();
     world.busyWithItself = true;
 
@@ -169,7 +169,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void aTargetThatDiesAtTheCutGivesThePrimaryItsWritabilityBackAtOnce()
+  void releasesPrimaryWhenTargetDiesDuringDetach()
       throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").down = true);
 
@@ -184,7 +184,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void aPrimaryThatDiesLeavesTheSwitchoverToBeFinishedAsAFailover() throws InterruptedException {
+  void suspendsForFailoverWhenPrimaryDies() throws InterruptedException {
     world.onCall("catch up beta", () -> world.server("alpha").down = true);
     world.targetStuck = true;
 
@@ -198,7 +198,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void whoDoesNotLeadTouchesNothing() throws InterruptedException {
+  void changesNothingWithoutLeadership() throws InterruptedException {
     world.leading = false;
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
@@ -208,7 +208,7 @@ class SwitchoverTest {
 
   /** Scenario 10: the leader dies before every single call, and so does the next one. */
   @Test
-  void whereverLeadersDieItIsFinishedOrRestored() throws InterruptedException {
+  void completesOrRollsBackAfterLeaderCrashAtAnyStep() throws InterruptedException {
     int calls = callsOfAWholeSwitchover();
     for (int first = 1; first <= calls; first++) {
       for (int second = 0; second <= calls; second++) {
@@ -227,7 +227,7 @@ class SwitchoverTest {
 
   /** Scenario 12: the control database goes away before every single call, and comes back. */
   @Test
-  void withoutTheControlDatabaseNoStepIsBegun() throws InterruptedException {
+  void startsNoStepWithoutControlDatabase() throws InterruptedException {
     int calls = callsOfAWholeSwitchover();
     for (int loss = 1; loss <= calls; loss++) {
       LivingWorld interrupted = new LivingWorld(cluster);
@@ -248,7 +248,7 @@ class SwitchoverTest {
 
   /** Its promotion may be recorded: it is pointed to the primary before that takes writes. */
   @Test
-  void aPrimaryWithoutWritersDoesNotWaitForTheControlDatabase() throws InterruptedException {
+  void releasesPrimaryWithoutControlDatabase() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.databaseDown = true);
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
@@ -262,7 +262,7 @@ class SwitchoverTest {
 
   /** As where both stand in one region. */
   @Test
-  void aPrimaryWithoutWritersDoesNotWaitForTheTargetEither() throws InterruptedException {
+  void releasesPrimaryWithoutWaitingForTarget() throws InterruptedException {
     for (String next : List.of("quiesce alpha", "cut gamma", "catch up beta", "cut beta")) {
       LivingWorld cutOff = new LivingWorld(cluster);
       cutOff.onCall(
@@ -284,7 +284,7 @@ class SwitchoverTest {
 
   /** Whoever was recorded as promoted without an answer may be promoted by the next leader. */
   @Test
-  void aTargetThatMayBePromotedKeepsThePrimaryClosedWhileItIsSilent() throws InterruptedException {
+  void keepsPrimaryQuiescedWhileUnresponsiveTargetMayBePromoted() throws InterruptedException {
     world.onCall(
         "record [PROMOTE, REPOINT, PROVE]",
         () -> {
@@ -299,7 +299,7 @@ class SwitchoverTest {
 
   /** This observer believes in its lease for a few seconds, and the target may take longer. */
   @Test
-  void aControlDatabaseThatFallsSilentIsNoticedWhileTheTargetCatchesUp()
+  void detectsControlDatabaseOutageDuringCatchUp()
       throws InterruptedException {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> world.databaseDown = true);
@@ -312,7 +312,7 @@ class SwitchoverTest {
 
   /** It waited long enough for the first answer that did not come: its lease ends soon. */
   @Test
-  void aSilentControlDatabaseIsNotWaitedForTwice() throws InterruptedException {
+  void waitsOnlyOnceForUnresponsiveControlDatabase() throws InterruptedException {
     FakeTime time = new FakeTime();
     world.onCall(
         "catch up beta",
@@ -333,7 +333,7 @@ class SwitchoverTest {
 
   /** It answers, if late, and takes no longer from clients than a target may. */
   @Test
-  void aSlowControlDatabaseMakesNoOutageLonger() throws InterruptedException {
+  void slowControlDatabaseDoesNotExtendOutage() throws InterruptedException {
     FakeTime time = new FakeTime();
     world.targetStuck = true;
     world.onCall("catch up beta", () -> time.sleep(Duration.ofSeconds(5)));
@@ -348,7 +348,7 @@ class SwitchoverTest {
 
   /** Another observer may lead by now, and promote the target. */
   @Test
-  void whoeverLeadsNoMoreGivesNothingBack() throws InterruptedException {
+  void doesNotRollBackAfterLosingLeadership() throws InterruptedException {
     world.onCall("record [PROMOTE, REPOINT, PROVE]", () -> world.leading = false);
 
     assertThat(switchover(world).begin()).isInstanceOf(FailoverEnd.Suspended.class);
@@ -359,7 +359,7 @@ class SwitchoverTest {
 
   /** Its archive does not answer, which only shows once it was cut. */
   @Test
-  void aTargetThatWouldStayInRecoveryIsNotPromoted() throws InterruptedException {
+  void rejectsTargetThatWouldStayInRecovery() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
 
     FailoverEnd end = switchover(world).begin();
@@ -371,7 +371,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void whatHoldsTheTargetUpForAMomentIsWaitedFor() throws InterruptedException {
+  void waitsForBrieflyBlockedTarget() throws InterruptedException {
     world.server("beta").heldUpBy = "its restore_command is running";
     world.heldUpForAMoment = true;
 

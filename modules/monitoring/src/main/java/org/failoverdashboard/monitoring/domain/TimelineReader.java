@@ -1,5 +1,6 @@
 package org.failoverdashboard.monitoring.domain;
 
+import org.failoverdashboard.regions.api.time.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,8 +29,7 @@ public final class TimelineReader {
         throws NodeException, InterruptedException;
   }
 
-  private static final Duration FIRST_RETRY = Duration.ofMillis(250);
-  private static final int MOST_DOUBLINGS = 7;
+  private static final Backoff RETRY = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(32));
   private static final int NONE = 0;
 
   /** Has no history, and no file. */
@@ -93,7 +93,7 @@ public final class TimelineReader {
   }
 
   private Asked later(int failures) {
-    long pause = FIRST_RETRY.toNanos() << Math.min(failures, MOST_DOUBLINGS);
+    long pause = RETRY.delay(failures + 1L).toNanos();
     return new Asked(NONE, failures + 1, time.nanoTime() + pause);
   }
 }

@@ -28,6 +28,12 @@ public final class Witnesses {
    */
   private static final Duration LATELY = Duration.ofSeconds(10);
 
+  /** A working WAL receiver notices within milliseconds that its sender has exited. */
+  private static final Duration STUCK_AFTER_EXIT = Duration.ofSeconds(5);
+
+  /** The default {@code wal_receiver_timeout}, after which a working receiver disconnects. */
+  private static final Duration STUCK_AFTER_TIMEOUT = Duration.ofSeconds(60);
+
   private Witnesses() {}
 
   /**
@@ -36,11 +42,26 @@ public final class Witnesses {
    */
   static List<NodeObservations> answering(ClusterObservations seen) {
     OptionalLong lostNanos = seen.primary().map(Witnesses::lastUsable).orElse(OptionalLong.empty());
-    return seen.others().stream()
-        .filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
+    List<NodeObservations> direct = seen.others().stream().filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
         .filter(node -> lostNanos.isEmpty() || streamedUntil(node, lostNanos.getAsLong()))
-        .filter(node -> !hearsAnotherStandby(seen, node))
-        .toList();
+        .filter(node -> !hearsAnotherStandby(seen, node)).toList();
+    return direct.stream().allMatch(Witnesses::streams) ? direct : direct.stream().filter(node -> !hasStuckReceiver(seen, node)).toList();
+  }
+
+  /**
+   * Whether a standby reports streaming but has long received nothing from the lost primary, as
+   * with a frozen disk. Such a standby must not overrule others that have lost their stream.
+   */
+  private static boolean hasStuckReceiver(ClusterObservations seen, NodeObservations standby) {
+    NodeObservations primary = seen.primary().filter(Witnesses::mayBeDead).orElse(null);
+    Observation probe = standby.lastAnswer();
+    if (primary == null || probe == null || !streams(standby)) {
+      return false;
+    }
+    boolean keepalivesRequested = !seen.cluster().paused() && !standby.node().maintenance();
+    Duration limit = keepalivesRequested && failedAs(primary, Meaning.DEAD_AT_ONCE) ? STUCK_AFTER_EXIT : STUCK_AFTER_TIMEOUT;
+    long since = probe.atNanos() - limit.plus(seen.cluster().policy().silenceLimit()).toNanos();
+    return since - primary.unusableSince().orElseThrow() >= 0 && !standby.heardSince(since);
   }
 
   /**

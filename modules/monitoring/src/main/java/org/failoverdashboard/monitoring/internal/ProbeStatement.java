@@ -19,6 +19,9 @@ import org.failoverdashboard.monitoring.api.sql.StandbyTimeline;
  * for every session, which dominates the cost on a busy server. The system identifier and the
  * search for a receiver process make up over a third of the remaining cost. They and the startup
  * process are queried only when needed.
+ *
+ * <p>Invariant: the probe of a standby reads only functions, never tables or views. A standby keeps
+ * the exclusive locks of a failed primary, and they can block a catalog or fill the lock table.
  */
 final class ProbeStatement {
   private static final String TIMELINE_OF_A_PRIMARY =
@@ -63,7 +66,7 @@ final class ProbeStatement {
                then current_setting('primary_conninfo') <> '' else true end,
              r.last_msg_receipt_time,
              case when s.recovering and r.pid is null
-               then exists (select from pg_stat_activity where backend_type = 'walreceiver')
+               then exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')
                else false end,
              coalesce({resolved},
                case when pg_has_role('pg_read_all_settings', 'usage') then {name} end),
@@ -72,7 +75,7 @@ final class ProbeStatement {
                then {startup} end,
              current_setting('recovery_min_apply_delay'), null
         from (select pg_is_in_recovery() as recovering) s
-        left join pg_stat_wal_receiver r on true
+        left join pg_stat_get_wal_receiver() r on r.pid is not null
       """;
 
   private static final String PRIMARY =
@@ -132,10 +135,10 @@ final class ProbeStatement {
     private String make(String statement) {
       return statement
           .replace(
-              READ_ONLY, from(readOnly, READ_ONLY, ServerSettings.READ_ONLY, ServerSettings.FENCED))
+              READ_ONLY, from(readOnly, READ_ONLY, ServerSettings.READ_ONLY_IN_FILES, ServerSettings.FENCED))
           .replace(
               COMMIT,
-              from(commit, COMMIT, ServerSettings.COMMIT, "'" + ServerSettings.UNREAD + "'"));
+              from(commit, COMMIT, ServerSettings.COMMIT_IN_FILES, "'" + ServerSettings.UNREAD + "'"));
     }
 
     private static String from(String source, String session, String files, String nowhere) {

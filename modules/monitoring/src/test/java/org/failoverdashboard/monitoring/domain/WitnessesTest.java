@@ -157,4 +157,27 @@ class WitnessesTest {
   private List<String> worthAsking() {
     return Witnesses.worthAsking(scene.seen(), scene.nowNanos()).stream().map(Node::name).toList();
   }
+
+  @Test
+  void ignoresAStuckReceiverOnlyWhenAnotherStandbyHasLostTheStream() {
+    scene.at(500).fails("eu", FailureKind.REFUSED);
+    scene.at(1_000).answers("us", disconnectedStandby("0/1000"));
+    scene.answers("ap", standbyOf("eu", "0/1000", LONG));
+    assertThat(Witnesses.answering(scene.seen())).hasSize(2);
+
+    scene.at(15_000).answers("ap", standbyOf("eu", "0/1000", LONG));
+    assertThat(Witnesses.answering(scene.seen())).containsExactly(scene.seen("us"));
+
+    scene.answers("us", standbyOf("eu", "0/1000", LONG));
+    assertThat(Witnesses.answering(scene.seen())).hasSize(2);
+  }
+
+  @Test
+  void keepsAWitnessThatStillReceivesMessages() {
+    scene.at(500).fails("eu", FailureKind.REFUSED);
+    scene.at(15_000).answers("us", disconnectedStandby("0/1000"));
+    scene.answers("ap", standbyOf("eu", "0/1000", Duration.ofMillis(100)));
+
+    assertThat(Witnesses.answering(scene.seen())).hasSize(2);
+  }
 }

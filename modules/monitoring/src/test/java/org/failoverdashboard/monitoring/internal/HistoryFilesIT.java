@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class HistoryFilesIT {
   /** Read as "no ancestors" it would compete with every other history. */
   @Test
-  void withoutItsFileATimelinesHistoryIsUnknown(@TempDir Path directory)
+  void historyIsUnknownWithoutFile(@TempDir Path directory)
       throws IOException, NodeException, InterruptedException {
     try (WatchedLab watched = new WatchedLab(directory, false)) {
       LabNode promoted = watched.standby();

@@ -404,4 +404,23 @@ final class ProbeIT {
         sender.replayed(),
         null);
   }
+
+  @Test
+  void probesAStandbyWhileThePrimaryHoldsCatalogLocks() throws Exception {
+    try (Connection primary = connect(lab, 0);
+        Connection standby = connect(lab, 1);
+        Statement holder = primary.createStatement();
+        Statement locks = standby.createStatement()) {
+      String replayed = "select from pg_locks where mode = 'AccessExclusiveLock' having count(*) = 2";
+      locks.execute(replayed);
+      probe.look(standby);
+      primary.setAutoCommit(false);
+      holder.execute("lock pg_db_role_setting, pg_authid; select pg_switch_wal()");
+      while (!locks.executeQuery(replayed).next()) {
+        TIME.sleep(Duration.ofMillis(10));
+      }
+
+      assertThat(probe.look(standby).inRecovery()).isTrue();
+    }
+  }
 }

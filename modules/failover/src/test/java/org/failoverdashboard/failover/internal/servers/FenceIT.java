@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Nobody is acknowledged a write on a fenced server, and who was is found out. */
 final class FenceIT extends OldPrimary {
   @Test
-  void nobodyIsAcknowledgedAnythingOnAServerWhoseHistoryIsOver() throws Exception {
+  void replacedPrimaryAcknowledgesNoCommits() throws Exception {
     execute(old, "alter role bulk set synchronous_commit = local");
     execute(old, "create database shop");
     execute(old, "alter database shop set default_transaction_read_only = off");
@@ -50,14 +50,14 @@ final class FenceIT extends OldPrimary {
 
   /** With such a line in a file PostgreSQL takes up no change at all, until it is gone. */
   @Test
-  void aFenceThatIsNotInForceIsNotToldAsRaised() throws Exception {
+  void failsWhenFenceDoesNotTakeEffect() throws Exception {
     Path file = Path.of(ask(old, "show config_file"));
     String before = Files.readString(file);
     Files.writeString(file, before + "\nnonsense = 1\n");
 
     assertThatThrownBy(() -> servers.retire(node(old)))
         .isInstanceOf(ServerException.class)
-        .hasMessageContaining("it takes up no changed setting, since it cannot read " + file)
+        .hasMessageContaining("cannot reload the configuration because of an error in " + file)
         .hasMessageContaining("nonsense");
     assertThat(acknowledged("app", "insert into t values (1)")).isTrue();
     servers.unfence(node(old));
@@ -72,7 +72,7 @@ final class FenceIT extends OldPrimary {
 
   /** Then PostgreSQL does not show for whom commits wait, and that would be written over. */
   @Test
-  void nothingIsWrittenWhereTheFilesCannotBeRead() throws Exception {
+  void writesNothingWhenConfigurationIsUnreadable() throws Exception {
     execute(old, "alter system set synchronous_standby_names = ''");
     Path file = Path.of(ask(old, "show config_file"));
     String before = Files.readString(file);
@@ -90,7 +90,7 @@ final class FenceIT extends OldPrimary {
 
   /** As where one signs in as himself and acts as the owner of everything. */
   @Test
-  void theProgramsOwnSessionsStayWhereItsRoleActsAsAnother() throws Exception {
+  void keepsOwnSessionsWhenRoleIsSwitched() throws Exception {
     execute(old, "create role owner superuser", "alter role failover set role = 'owner'");
     try (LabServers.Connections observers =
         new LabServers.Connections(cluster.observer().user(), cluster.observer().password())) {
@@ -105,7 +105,7 @@ final class FenceIT extends OldPrimary {
 
   /** In a failover, which may be given up: no catalog is changed. */
   @Test
-  void whoInsistsIsNotAcknowledgedAndTheFenceIsLiftedWithoutATrace() throws Exception {
+  void blocksReadWriteSessionsAndUnfencesCleanly() throws Exception {
     execute(old, "alter system set synchronous_standby_names = ''", "select pg_reload_conf()");
     String before = ask(old, WRITTEN);
 
@@ -120,7 +120,7 @@ final class FenceIT extends OldPrimary {
   }
 
   @Test
-  void whoeverStirsOnAFencedServerIsEndedAndNamed() throws Exception {
+  void terminatesAndReportsWriters() throws Exception {
     servers.fence(node(old));
     FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
     try (Connection insisting = connect("app");
@@ -147,7 +147,7 @@ final class FenceIT extends OldPrimary {
 
   /** No setting of the server holds him, and he is gone when anybody looks. */
   @Test
-  void whoTurnsOffBothSettingsHimselfIsFoundOut() throws Exception {
+  void detectsSessionThatOverridesBothSettings() throws Exception {
     execute(old, "create unlogged table u (i int)", "grant all on u to plain");
     servers.retire(node(old));
     FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
@@ -173,7 +173,7 @@ final class FenceIT extends OldPrimary {
 
   /** It began before anybody looked, and waits for standbys only if its session does. */
   @Test
-  void whoCommitsWhatWasPreparedBeforeIsFoundOut() throws Exception {
+  void detectsCommitOfPreparedTransaction() throws Exception {
     acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
     servers.retire(node(old));
     FencedWriters writers = new FencedWriters(new NodeSql(connections, node -> false));
@@ -193,7 +193,7 @@ final class FenceIT extends OldPrimary {
    * names.
    */
   @Test
-  void subscriptionsOfPglogicalAreSeenByTheirWorkers() throws Exception {
+  void detectsPglogicalSubscriptionsByWorker() throws Exception {
     String disable =
         "SELECT pglogical.alter_subscription_disable(sub_name) FROM pglogical.subscription"
             + " WHERE sub_id = 77";
@@ -226,7 +226,7 @@ final class FenceIT extends OldPrimary {
     try (Connection worker = connect("plain", name)) {
       assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
           .isInstanceOf(ServerException.class)
-          .hasMessageContaining(disable + " in database postgres before");
+          .hasMessageContaining(disable + " in database postgres first");
       assertThat(worker.isValid(5)).isTrue();
 
       servers.fence(node(old));
@@ -247,7 +247,7 @@ final class FenceIT extends OldPrimary {
 
   /** As {@code docker run postgres -c synchronous_commit=off} does. */
   @Test
-  void aServerThatWasStartedWithCommitsThatDoNotWaitIsHeldAsWell() throws Exception {
+  void fencesServerStartedWithAsynchronousCommit() throws Exception {
     old.server().stop(StopMode.FAST);
     old.server().start("-c", "synchronous_commit=off");
     String[] insisting = {"begin read write", "insert into t values (1)", "commit"};
@@ -256,7 +256,7 @@ final class FenceIT extends OldPrimary {
       JdbcServers returned = new JdbcServers(observers, node -> false, node -> 1, time);
       assertThatThrownBy(() -> returned.quiesce(node(old), 1, PATIENCE))
           .isInstanceOf(ServerException.class)
-          .hasMessageContaining("synchronous_commit = off, before which no ALTER SYSTEM counts");
+          .hasMessageContaining("synchronous_commit = off, which overrides ALTER SYSTEM");
 
       returned.fence(node(old));
       FencedWriters writers = new FencedWriters(new NodeSql(observers, node -> false));

@@ -60,7 +60,7 @@ final class FenceKeeperIT extends OldPrimary {
 
   /** It waits within the statement, whose timeout ends that with a warning and success. */
   @Test
-  void aTimeoutDoesNotAcknowledgeWhatWasPreparedBefore() throws Exception {
+  void timeoutDoesNotAcknowledgePreparedTransaction() throws Exception {
     acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'x'");
     servers.retire(node(old));
     List<DomainEvent> told = new ArrayList<>();
@@ -93,12 +93,12 @@ final class FenceKeeperIT extends OldPrimary {
     assertThat(told)
         .singleElement()
         .satisfies(event ->
-            assertThat(event.reason()).contains("somebody writes there beside next", "plain ("));
+            assertThat(event.reason()).contains("clients tried to write there while next", "plain ("));
   }
 
   /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
   @Test
-  void theTimeoutOfARoleAcknowledgesNothingThatWasPreparedBefore() throws Exception {
+  void roleTimeoutDoesNotAcknowledgePreparedTransaction() throws Exception {
     acknowledged("plain", "begin", "insert into t values (1)", "prepare transaction 'y'");
     execute(old, "alter role plain set statement_timeout = '100ms'");
     servers.retire(node(old));
@@ -113,7 +113,7 @@ final class FenceKeeperIT extends OldPrimary {
 
   /** The page would say that a write that insists is not acknowledged. */
   @Test
-  void aFencedServerThatAcknowledgedSomebodyIsShownAndToldAsSuch() throws Exception {
+  void reportsCommitThatBypassedFence() throws Exception {
     servers.retire(node(old));
     List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
     List<DomainEvent> told = new ArrayList<>();
@@ -134,7 +134,7 @@ final class FenceKeeperIT extends OldPrimary {
         .satisfies(event ->
             assertThat(event.reason())
                 .contains(
-                    "somebody was acknowledged there beside next", "What he writes there is lost"));
+                    "but acknowledged a commit while next", "These writes will be lost"));
 
     leads.set(false);
     keeper.tend();
@@ -144,7 +144,7 @@ final class FenceKeeperIT extends OldPrimary {
 
   /** It takes up no setting during a hurried checkpoint, and commits wait only once it has. */
   @Test
-  void aFenceThatHoldsOnlyOnceTheCheckpointerHasTimeIsShownAsHolding() throws Exception {
+  void reportsFenceAsEffectiveAfterCheckpointerReloads() throws Exception {
     List<WriteCheck.@Nullable Result> shown = new ArrayList<>();
     List<DomainEvent> told = new ArrayList<>();
     FenceKeeper keeper = keeper(shown, told);
@@ -176,7 +176,7 @@ final class FenceKeeperIT extends OldPrimary {
 
   /** Before PostgreSQL 16 it may have been autovacuum, for which nobody is to be ended. */
   @Test
-  void aSingleCommitThatMayHaveBeenAutovacuumsIsToldAsSuch() throws Exception {
+  void reportsPossibleAutovacuumCommitAsUncertain() throws Exception {
     assumeTrue(Files.exists(BEFORE_16), "apt-get install postgresql-15");
     replaceBy(BEFORE_16);
     servers.retire(node(old));
@@ -192,20 +192,20 @@ final class FenceKeeperIT extends OldPrimary {
       assertThat(told)
           .singleElement()
           .satisfies(event ->
-              assertThat(event.reason()).contains("perhaps somebody was acknowledged there"));
+              assertThat(event.reason()).contains("may have acknowledged a commit"));
       assertThat(bystander.isValid(5)).isTrue();
 
       assertThat(insists("insert into t values (2)")).isTrue();
       keeper.tend();
       assertThat(told).hasSize(2);
-      assertThat(told.getLast().reason()).contains("and somebody was acknowledged there");
+      assertThat(told.getLast().reason()).contains("but acknowledged a commit");
       assertThat(bystander.isValid(5)).isFalse();
     }
   }
 
   /** One that is far away, or hangs, would leave the writers on all others alone meanwhile. */
   @Test
-  void oldPrimariesOfAllClustersAreLookedAtTogether() throws Exception {
+  void checksFormerPrimariesInParallel() throws Exception {
     CyclicBarrier together = new CyclicBarrier(2);
     List<String> met = new CopyOnWriteArrayList<>();
     try (LabServers.Connections meeting =
@@ -234,7 +234,7 @@ final class FenceKeeperIT extends OldPrimary {
 
   /** Two that were promoted one after the other from the first timeline both began the second. */
   @Test
-  void anOldPrimaryOnATimelineOfTheSameNumberIsLookedAfter() throws Exception {
+  void checksFormerPrimaryWithSameTimelineId() throws Exception {
     servers.retire(node(old));
     List<DomainEvent> told = new ArrayList<>();
     FenceKeeper keeper =
@@ -246,7 +246,7 @@ final class FenceKeeperIT extends OldPrimary {
 
     assertThat(told)
         .singleElement()
-        .satisfies(event -> assertThat(event.reason()).contains("What he writes there is lost"));
+        .satisfies(event -> assertThat(event.reason()).contains("These writes will be lost"));
   }
 
   private FenceKeeper keeper(List<WriteCheck.@Nullable Result> shown, List<DomainEvent> told) {

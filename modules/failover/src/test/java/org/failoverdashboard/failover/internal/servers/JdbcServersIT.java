@@ -94,7 +94,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void aCutStandbyReceivesNothingMoreAndTellsWhereItStands() throws Exception {
+  void detachStopsReceiverAndReturnsPosition() throws Exception {
     Servers.Upstream found = servers.upstream(node(chosen));
     String upstream = found.connection();
     assertThat(upstream).contains("application_name=" + chosen.name());
@@ -116,7 +116,7 @@ final class JdbcServersIT {
 
   /** As Patroni signs in, a moment after it was started; asked over a session from before. */
   @Test
-  void whoElseFailsAStandbyOverIsToldWithWhatItStreamsFrom() throws Exception {
+  void detectsOtherManagerWhenReadingUpstream() throws Exception {
     assertThat(servers.upstream(node(chosen)).manager()).isEmpty();
 
     try (Connection patroni = chosen.server().connect("postgres")) {
@@ -127,7 +127,7 @@ final class JdbcServersIT {
 
   /** What is changed in that file weeks later would have no effect otherwise. */
   @Test
-  void anUpstreamThatAnotherFileGivesIsLeftToThatFile() throws Exception {
+  void restoreKeepsUpstreamInOriginalFile() throws Exception {
     String upstream = ask(chosen, "show primary_conninfo");
     Files.writeString(
         Path.of(ask(chosen, "show config_file")),
@@ -147,7 +147,7 @@ final class JdbcServersIT {
 
   /** Before 17.10 and 18.4 a promotion waits for it until TCP gives the old primary up. */
   @Test
-  void noPromotionWaitsForASlotSyncWorkerThatAsksAFrozenPrimary() throws Exception {
+  void promotionTerminatesBlockedSlotSyncWorker() throws Exception {
     execute(old, "alter system set wal_level = logical");
     old.server().restart();
     execute(
@@ -178,19 +178,19 @@ final class JdbcServersIT {
 
   /** ALTER SYSTEM changes nothing there: it would go on confirming what the old primary writes. */
   @Test
-  void whoseUpstreamComesFromTheCommandLineIsNotCut() throws Exception {
+  void rejectsUpstreamSetOnCommandLine() throws Exception {
     String upstream = ask(chosen, "show primary_conninfo");
     chosen.server().stop(StopMode.FAST);
     chosen.server().start("-c", "primary_conninfo=" + upstream);
 
     assertThatThrownBy(() -> servers.upstream(node(chosen)))
-        .hasMessageContaining("comes from the command that starts it")
+        .hasMessageContaining("is set on the command line")
         .hasMessageNotContaining(upstream);
   }
 
   /** It could not be turned towards a new primary, and would stay cut. */
   @Test
-  void whoseUpstreamCannotBeReadIsNotCut() throws Exception {
+  void rejectsUnparsableUpstream() throws Exception {
     execute(chosen, "alter system set primary_conninfo = 'host'", "select pg_reload_conf()");
     awaitSetting(chosen, "primary_conninfo", "host");
 
@@ -200,7 +200,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void aCutOneIsPromotedAndTheOtherFollowsIt() throws Exception {
+  void promotesDetachedStandbyAndRepointsOther() throws Exception {
     Promoted promoted = replaceThePrimary();
 
     assertThat(promoted.timeline()).isEqualTo(2);
@@ -210,7 +210,7 @@ final class JdbcServersIT {
 
   /** An old primary that came back meanwhile is fenced once nothing else is under way. */
   @Test
-  void whoIsNoStandbyAnyMoreIsNotWaitedFor() throws Exception {
+  void failsImmediatelyForNodeOutOfRecovery() throws Exception {
     String upstream = servers.upstream(node(other)).connection();
 
     assertThatThrownBy(
@@ -220,7 +220,7 @@ final class JdbcServersIT {
 
   /** Its control file names the timeline before until the next restart point. */
   @Test
-  void whoHasJustFollowedTellsTheNewTimelineOnceItIsCutAgain() throws Exception {
+  void detachReportsNewTimelineAfterRepointing() throws Exception {
     replaceThePrimary();
     execute(chosen, "create table written_on_the_new_timeline ()");
 
@@ -231,7 +231,7 @@ final class JdbcServersIT {
 
   /** As a host that went down in the middle of its promotion leaves it. */
   @Test
-  void aWalFileOfATimelineWithoutItsHistoryProvesNothing() throws Exception {
+  void ignoresWalFileWithoutTimelineHistory() throws Exception {
     Path wal = chosen.server().dataDirectory().resolve("pg_wal");
     String file = ask(old, "select pg_walfile_name(pg_current_wal_lsn())");
     Files.copy(wal.resolve(file), wal.resolve("00000002" + file.substring(8)));
@@ -240,7 +240,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void whatIsReplayedMayEndAWaitAndNotTheQuestion() throws Exception {
+  void querySurvivesRecoveryConflictDuringWait() throws Exception {
     String conflict = "do $$ begin raise serialization_failure; end $$";
     try (Connection connection = chosen.server().connect("postgres")) {
       assertThat(
@@ -251,7 +251,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void aWaitEndsAlsoWhereEachLookTakesLong() throws Exception {
+  void waitTimesOutWithSlowCondition() throws Exception {
     String wait = NodeSql.waitUntil("false", "perform pg_sleep(0.1)");
     try (Connection connection = chosen.server().connect("postgres")) {
       connection.createStatement().execute("set statement_timeout = '10s'");
@@ -265,7 +265,7 @@ final class JdbcServersIT {
 
   /** It has confirmed more than it shows, until it has replayed that. */
   @Test
-  void aRestartedStandbyIsNotReadBeforeItHasReplayedItsOwnWal() throws Exception {
+  void waitsForRestartedStandbyToReplayLocalWal() throws Exception {
     execute(chosen, "alter system set recovery_min_apply_delay = '10min'");
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "recovery_min_apply_delay", "10min");
@@ -289,7 +289,7 @@ final class JdbcServersIT {
   /** Its disk lost the end of it, say: what is missing may have been acknowledged. */
   @ParameterizedTest
   @CsvSource({"F/0, 0/0", "0/0, F/0"})
-  void whoHoldsLessThanItOnceToldIsNotReadAsAWhole(String toldUs, String toldItsPrimary)
+  void marksPositionIncompleteWhenStandbyLostWal(String toldUs, String toldItsPrimary)
       throws Exception {
     Lsn confirmed = Lsn.parse(toldItsPrimary);
     ServerState.Sender sender =
@@ -347,7 +347,7 @@ final class JdbcServersIT {
 
   /** Its receiver goes on until the delay is over: nobody waits for that. */
   @Test
-  void aStandbyThatSleepsTellsWhomItStillReceivesFrom() throws Exception {
+  void delayedStandbyReportsRemainingSender() throws Exception {
     execute(other, "alter system set recovery_min_apply_delay = '1h'");
     execute(other, "select pg_reload_conf()");
     awaitSetting(other, "recovery_min_apply_delay", "1h");
@@ -362,7 +362,7 @@ final class JdbcServersIT {
 
   /** Nor is it waited for, but its sender can be ended. */
   @Test
-  void aPausedStandbyReceivesNothingMoreOnceItsSenderHasEnded() throws Exception {
+  void pausedStandbyStopsReceivingWhenSenderEnds() throws Exception {
     execute(other, "select pg_wal_replay_pause()");
     awaitAnswer(other, "select %s like '%%/RecoveryPause'".formatted(Recovery.STARTUP), "t");
     Reading paused = receivers.cut(node(other), Duration.ofMinutes(30));
@@ -379,7 +379,7 @@ final class JdbcServersIT {
   /** With track_activities off no session says that it is in a transaction. */
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void aPromotionEndsTheSessionsThatItsReplayWaitsFor(String tracked) throws Exception {
+  void promotionTerminatesConflictingSessions(String tracked) throws Exception {
     execute(chosen, "alter system set track_activities = " + tracked);
     execute(chosen, "alter system set max_standby_streaming_delay = -1");
     execute(chosen, "select pg_reload_conf()");
@@ -401,7 +401,7 @@ final class JdbcServersIT {
 
   /** It starts a receiver only once it has replayed what it holds. */
   @Test
-  void aFollowerEndsTheSessionsThatItsReplayWaitsForOnceACommitWaitsForIt() throws Exception {
+  void repointTerminatesConflictingSessionsWhenCommitsWait() throws Exception {
     execute(other, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
     awaitSetting(other, "max_standby_streaming_delay", "-1");
     execute(old, "create table seen as select 1 as i");
@@ -435,7 +435,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void whatItsArchiveDoesNotSendKeepsAStandbyInRecovery() throws Exception {
+  void blockedArchiveKeepsStandbyInRecovery() throws Exception {
     execute(chosen, "alter system set restore_command = 'sleep 2; false'");
     execute(chosen, "select pg_reload_conf()");
     awaitSetting(chosen, "restore_command", "sleep 2; false");
@@ -457,7 +457,7 @@ final class JdbcServersIT {
 
   /** PostgreSQL has switched the timeline by then (xlog.c, {@code StartupXLOG}). */
   @Test
-  void whomItsRecoveryEndCommandHoldsUpIsOnTheNextTimelineAndInRecovery() throws Exception {
+  void blockedRecoveryEndCommandKeepsNewTimelineInRecovery() throws Exception {
     execute(chosen, "alter system set recovery_end_command = 'sleep 5'", "select pg_reload_conf()");
     awaitSetting(chosen, "recovery_end_command", "sleep 5");
     old.server().killHost();
@@ -488,7 +488,7 @@ final class JdbcServersIT {
    * since a promotion waits for a receiver that waits for a name's resolution.
    */
   @Test
-  void whoWasCutIsPromotedAlthoughItsSessionHasNotHeardOfThatYet() throws Exception {
+  void promotesBeforeSessionHasReloaded() throws Exception {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
     execute(chosen, "alter system set primary_conninfo = 'host=/nowhere'");
@@ -502,7 +502,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void promotingAgainChangesNothing() throws Exception {
+  void promotionIsIdempotent() throws Exception {
     old.server().killHost();
     receivers.cut(node(chosen), PATIENCE);
     Promoted first = servers.promote(node(chosen), PATIENCE);
@@ -513,15 +513,15 @@ final class JdbcServersIT {
   }
 
   @Test
-  void whoHasAnUpstreamAgainIsNotPromoted() throws Exception {
+  void doesNotPromoteReattachedStandby() throws Exception {
     assertThatThrownBy(() -> servers.promote(node(chosen), PATIENCE))
         .isInstanceOf(ServerException.class)
-        .hasMessageContaining("has an upstream again");
+        .hasMessageContaining("primary_conninfo is set again");
     assertThat(chosen.isPrimary()).isFalse();
   }
 
   @Test
-  void whoWasFencedInAnEarlierLifeTakesWritesOncePromoted() throws Exception {
+  void promotionRemovesEarlierFence() throws Exception {
     execute(chosen, "alter system set default_transaction_read_only = on");
     execute(chosen, "select pg_reload_conf()");
     old.server().killHost();
@@ -534,7 +534,7 @@ final class JdbcServersIT {
 
   /** Its clients were helped by hand, and no commit would ever be acknowledged. */
   @Test
-  void alsoWhereOnlyHalfOfTheFenceIsLeft() throws Exception {
+  void promotionRemovesPartialFence() throws Exception {
     String nobody = WaitForNobody.insteadOf("", null, OptionalLong.empty());
     execute(chosen, "alter system set synchronous_standby_names = '" + nobody + "'");
     execute(chosen, "select pg_reload_conf()");
@@ -549,16 +549,16 @@ final class JdbcServersIT {
 
   /** To the program's own sessions it looks as if it were not fenced. */
   @Test
-  void alsoWhereTheProgramsRoleIsReadWriteByASettingOfItsOwn() throws Exception {
+  void promotionRemovesFenceHiddenByRoleSetting() throws Exception {
     execute(old, "alter role failover set default_transaction_read_only = off");
     awaitAnswer(chosen, "select count(*) from pg_db_role_setting", "1");
 
-    whoWasFencedInAnEarlierLifeTakesWritesOncePromoted();
+    promotionRemovesEarlierFence();
   }
 
   /** Whoever makes a standby's sessions read-only by its file does not think of its promotion. */
   @Test
-  void whoIsReadOnlyByItsFileTakesWritesOncePromoted() throws Exception {
+  void promotionOverridesReadOnlyConfiguration() throws Exception {
     Path file = chosen.server().dataDirectory().resolve("postgresql.conf");
     Files.writeString(file, "\ndefault_transaction_read_only = on\n", StandardOpenOption.APPEND);
     execute(chosen, "select pg_reload_conf()");
@@ -572,7 +572,7 @@ final class JdbcServersIT {
   }
 
   @Test
-  void worksWhereNobodyCanWaitOnTheServer() throws Exception {
+  void worksWithoutPlpgsql() throws Exception {
     execute(old, "drop extension plpgsql");
     assertThat(cluster.awaitStreaming(old)).isTrue();
     old.server().stop(StopMode.FAST);

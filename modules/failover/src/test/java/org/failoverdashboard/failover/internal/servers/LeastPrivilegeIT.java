@@ -84,7 +84,7 @@ final class LeastPrivilegeIT {
   }
 
   @Test
-  void aSwitchoverIsCarriedOut() throws Exception {
+  void switchoverSucceedsWithMinimalPrivileges() throws Exception {
     JdbcServers servers = serversOf("actor", "a");
     String upstream = servers.upstream(node(other)).connection();
 
@@ -102,7 +102,7 @@ final class LeastPrivilegeIT {
 
   /** He is acknowledged, and the new primary would lack his row. */
   @Test
-  void whoInsistsAndWaitsForNobodyIsNoticedBeforeThePromotion() throws Exception {
+  void detectsAsynchronousWriterBeforePromotion() throws Exception {
     execute(old, "create table seen (i int)", "grant all on seen to watcher");
     JdbcServers servers = serversOf("actor", "a");
     Lsn end = servers.quiesce(node(old), 1, PATIENCE);
@@ -118,14 +118,14 @@ final class LeastPrivilegeIT {
 
       assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
           .isInstanceOf(ServerException.class)
-          .hasMessageContaining("somebody goes on writing on " + old.name())
+          .hasMessageContaining("a client keeps writing on " + old.name())
           .hasMessageContaining("watcher");
     }
   }
 
   /** Another observer took the switchover for abandoned while this one's host stood still. */
   @Test
-  void aPrimaryThatWasGivenItsWritersBackStopsThePromotion() throws Exception {
+  void releasedPrimaryPreventsPromotion() throws Exception {
     JdbcServers servers = serversOf("actor", "a");
     Lsn end = servers.quiesce(node(old), 1, PATIENCE);
     servers.catchUp(node(chosen), end, PATIENCE);
@@ -133,12 +133,12 @@ final class LeastPrivilegeIT {
 
     assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
         .isInstanceOf(ServerException.class)
-        .hasMessageContaining("its writers were given back");
+        .hasMessageContaining("writes were enabled again");
   }
 
   /** Versions from 18 on show a session before its client has said who it is. */
   @Test
-  void aClientThatIsStillSigningInStopsNoSwitchover() throws Exception {
+  void authenticatingClientDoesNotBlockSwitchover() throws Exception {
     try (Socket _ = signingIn(old)) {
       assertThat(serversOf("actor", "a").quiesce(node(old), 1, PATIENCE)).isNotNull();
     }
@@ -146,7 +146,7 @@ final class LeastPrivilegeIT {
 
   /** It is in a transaction as well, and whoever tries to end it ends nobody after it. */
   @Test
-  void norDoesItKeepAPromotionFromEndingWhomReplayWaitsFor() throws Exception {
+  void authenticatingClientDoesNotBlockConflictResolution() throws Exception {
     execute(chosen, "alter system set max_standby_streaming_delay = -1", "select pg_reload_conf()");
     execute(old, "create table seen (i int); grant select on seen to watcher");
     awaitAnswer(chosen, "select count(*) from pg_class where relname = 'seen'", "1");
@@ -187,7 +187,7 @@ final class LeastPrivilegeIT {
 
   /** By then it receives nothing any more, and nobody else would read where it stands. */
   @Test
-  void whoMayNotListFilesReadsAStandbyAllTheSame() throws Exception {
+  void readsStandbyWithoutFileListingPrivilege() throws Exception {
     execute(old, "revoke execute on function pg_ls_waldir() from pg_monitor");
     awaitAnswer(chosen, "select has_function_privilege('actor', 'pg_ls_waldir()', 'execute')", "f");
 
@@ -199,7 +199,7 @@ final class LeastPrivilegeIT {
 
   /** PostgreSQL lets nobody but superusers end a superuser's session. */
   @Test
-  void superusersAloneKeepTheirSessionsOnAFencedServer() throws Exception {
+  void onlySuperuserSessionsSurviveFencing() throws Exception {
     JdbcServers servers = serversOf("actor", "a");
     try (Connection owner = old.server().connect("postgres");
         Connection client = connect(old, "watcher", "w")) {
@@ -213,7 +213,7 @@ final class LeastPrivilegeIT {
   }
 
   @Test
-  void slotsNeedReplication() throws Exception {
+  void slotsRequireReplicationAttribute() throws Exception {
     String create = "select pg_create_physical_replication_slot('kept', true)";
     assertThatThrownBy(() -> by("actor", "a", create)).hasMessageContaining("replication slots");
 
@@ -226,7 +226,7 @@ final class LeastPrivilegeIT {
 
   /** Its clients, or other observers, have taken every other place on the new primary. */
   @Test
-  void aSlotIsMadeWhereThereIsNoPlaceForAnotherSession() throws Exception {
+  void createsSlotWhenConnectionsAreExhausted() throws Exception {
     execute(old, "alter role actor replication connection limit 1");
     awaitAnswer(chosen, "select rolconnlimit from pg_roles where rolname = 'actor'", "1");
 
@@ -238,7 +238,7 @@ final class LeastPrivilegeIT {
 
   /** Commits would wait for a standby that waits for its slot. */
   @Test
-  void whereNoSlotCanBeMadeTheStandbyStreamsWithoutOne() throws Exception {
+  void streamsWithoutSlotWhenCreationFails() throws Exception {
     replaceThePrimaryOfASlot();
 
     assertThat(ask(other, "show primary_slot_name")).isEmpty();
@@ -260,7 +260,7 @@ final class LeastPrivilegeIT {
   }
 
   @Test
-  void whoWatchesCannotAct() {
+  void monitoringRoleCannotChangeServers() {
     JdbcServers servers = serversOf("watcher", "w");
 
     assertThatThrownBy(() -> servers.cut(node(chosen), PATIENCE))
@@ -286,7 +286,7 @@ final class LeastPrivilegeIT {
         "copy (select 1) to program 'true'",
         "select count(*) from pg_authid"
       })
-  void nothingElseIsAllowed(String command) {
+  void rolesHaveNoExtraPrivileges(String command) {
     assertThatThrownBy(() -> by("actor", "a", command)).hasMessageContaining("permission denied");
   }
 

@@ -77,7 +77,7 @@ class PatroniRestTest implements Inventory {
 
   /** Nobody listens on the first node. */
   @Test
-  void anyMemberAnswersForAll() throws InterruptedException {
+  void readsClusterFromAnyMember() throws InterruptedException {
     PatroniCluster said = rest.look(cluster);
 
     assertThat(said.silence()).isNull();
@@ -89,7 +89,7 @@ class PatroniRestTest implements Inventory {
   }
 
   @Test
-  void anOrderIsSentAsItsDocumentationSays() throws InterruptedException {
+  void sendsOperationInDocumentedFormat() throws InterruptedException {
     assertThat(rest.order(cluster, Outcome.SWITCH_OVER, KNOWN, cluster.nodes().getLast()))
         .isEqualTo(new Answer(true, true, "Successfully switched over to \"n2\""));
     rest.order(cluster, Outcome.FAIL_OVER, KNOWN, cluster.nodes().getLast());
@@ -105,7 +105,7 @@ class PatroniRestTest implements Inventory {
   }
 
   @Test
-  void itsConfigurationIsReadAndChanged() throws InterruptedException {
+  void readsAndPatchesConfiguration() throws InterruptedException {
     assertThat(rest.config(cluster)).containsEntry("ttl", 30);
 
     Map<String, @Nullable Object> change =
@@ -118,7 +118,7 @@ class PatroniRestTest implements Inventory {
   }
 
   @Test
-  void aRefusalTouchedNothingAndAFailureMayHave() throws InterruptedException {
+  void distinguishesRefusalFromPossiblyStartedOperation() throws InterruptedException {
     patroni.words = "leader name does not match";
     patroni.status = 412;
     assertThat(rest.order(cluster, Outcome.SWITCH_OVER, KNOWN, null))
@@ -131,7 +131,7 @@ class PatroniRestTest implements Inventory {
   }
 
   @Test
-  void whoIsNotLetInIsToldWhatToGive() throws InterruptedException {
+  void explainsMissingCredentials() throws InterruptedException {
     api = new PatroniApi(false, patroni.port(), null, null);
 
     assertThat(rest.order(cluster, Outcome.SWITCH_OVER, KNOWN, null).words())
@@ -140,7 +140,7 @@ class PatroniRestTest implements Inventory {
 
   /** Whoever may declare a node would be sent the password otherwise. */
   @Test
-  void aHostThatWasDeclaredLaterIsNotSentThePassword() throws InterruptedException {
+  void withholdsPasswordFromNodeAddedLater() throws InterruptedException {
     api =
         new PatroniApi(false, patroni.port(), "op", null)
             .opened(PatroniApi.secret(List.of("127.0.0.1"), "s:t"));
@@ -152,7 +152,7 @@ class PatroniRestTest implements Inventory {
 
   /** When its host is back, its Patroni would have whoever leads by then step down. */
   @Test
-  void thePrimaryThatIsLostIsNotAskedToFailOver() throws InterruptedException {
+  void doesNotSendFailoverToFailedPrimary() throws InterruptedException {
     Cluster lost = clusterOf(node("n2", 2), node("n1", 1), node("n3", 3));
 
     Answer answer = rest.order(lost, Outcome.FAIL_OVER, KNOWN, lost.nodes().getLast());
@@ -164,7 +164,7 @@ class PatroniRestTest implements Inventory {
 
   /** It would carry out later what it was sent meanwhile. */
   @Test
-  void whoeverStandsStillIsSentNoOrder() throws IOException, InterruptedException {
+  void sendsNoOperationToFrozenHost() throws IOException, InterruptedException {
     try (ServerSocket still =
         new ServerSocket(patroni.port(), 1, InetAddress.getByName("127.0.0.3"))) {
       still.setSoTimeout(1_000);
@@ -184,14 +184,14 @@ class PatroniRestTest implements Inventory {
 
   /** The checks of readiness go on, and so does what they protect. */
   @Test
-  void aHostThatHttpKnowsNotIsSilent() throws InterruptedException {
+  void treatsInvalidHostAsUnreachable() throws InterruptedException {
     Cluster odd = clusterOf(node("n1", 1, "pg_1"));
 
     assertThat(rest.look(odd).silence()).contains("no request can be made to pg_1");
   }
 
   @Test
-  void whereNobodyAnswersEachIsNamed() throws InterruptedException {
+  void listsEveryNodeWhenNoneResponds() throws InterruptedException {
     patroni.close();
 
     assertThat(rest.look(cluster).silence()).contains("n1: nobody answers", "n2: nobody answers");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** A switchover takes the writers from a primary, or touches none. */
 final class QuiescenceIT extends OldPrimary {
   @Test
-  void noWriterIsTouchedWhereTheQuiescingWouldNotHoldAll() throws Exception {
+  void refusesEarlyWhenSettingsBypassFence() throws Exception {
     String before = ask(old, WRITTEN);
     execute(old, "alter database postgres set synchronous_commit = off");
     assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
@@ -52,7 +52,7 @@ final class QuiescenceIT extends OldPrimary {
 
   /** A switchover looks twice, and cuts its standbys in between. */
   @Test
-  void aSubscriptionThatIsEnabledBetweenTwoLooksIsNoticed() throws Exception {
+  void detectsSubscriptionEnabledBetweenChecks() throws Exception {
     execute(
         old,
         "create subscription feed connection 'host=/nowhere' publication p with (connect = false)");
@@ -66,12 +66,12 @@ final class QuiescenceIT extends OldPrimary {
 
     assertThatThrownBy(() -> servers.quiesce(node(old), 1, PATIENCE))
         .isInstanceOf(ServerException.class)
-        .hasMessageContaining("a subscription was enabled meanwhile");
+        .hasMessageContaining("a subscription was enabled during the switchover");
   }
 
   /** Drivers set their sessions read-write without being asked to. */
   @Test
-  void aPrimaryOnWhichSomebodyInsistsAndWaitsForNobodyIsNotQuiesced() throws Exception {
+  void refusesWhenAsynchronousClientKeepsWriting() throws Exception {
     execute(
         old,
         "alter system set autovacuum = off",
@@ -115,7 +115,7 @@ final class QuiescenceIT extends OldPrimary {
 
   /** It is the checkpointer that makes commits wait, when it comes to it. */
   @Test
-  void theEndOfWalIsReadOnlyOnceCommitsWait() throws Exception {
+  void readsFinalPositionOnlyAfterCommitsBlock() throws Exception {
     String checkpointer =
         ask(old, "select pid from pg_stat_activity where backend_type = 'checkpointer'");
     signal("STOP", checkpointer);

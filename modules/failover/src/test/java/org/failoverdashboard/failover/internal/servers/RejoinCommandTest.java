@@ -36,7 +36,7 @@ class RejoinCommandTest {
           0);
 
   @Test
-  void theTemplatesWordsAreFilledInAndNotSplitAgain() {
+  void substitutesPlaceholdersWithoutSplitting() {
     RejoinCommand command = command("  ssh {node_host}  rejoin {primary_host}:{primary_port} ");
 
     assertThat(command.words(cluster, old, primary, "pg_old"))
@@ -44,7 +44,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void aNameThatAShellWouldReadOtherwiseIsNotHandedOn() {
+  void omitsNameWithShellMetacharacters() {
     RejoinCommand command = command("rejoin {application_name}");
 
     assertThat(command.words(cluster, old, primary, "15/main"))
@@ -55,7 +55,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void noShellReadsTheWords() throws InterruptedException {
+  void runsWithoutShell() throws InterruptedException {
     Result result = command("echo {cluster};id $HOME").run(cluster, old, primary, "pg_old");
 
     assertThat(result.succeeded()).isTrue();
@@ -63,7 +63,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void aCommandThatFailsSaysWhatItPrinted() throws InterruptedException {
+  void returnsOutputOfFailedCommand() throws InterruptedException {
     Result result = command("ls /no/such/place").run(cluster, old, primary, "pg_old");
 
     assertThat(result.succeeded()).isFalse();
@@ -71,7 +71,7 @@ class RejoinCommandTest {
   }
 
   @Test
-  void aCommandThatIsNotThereIsNamed() throws InterruptedException {
+  void reportsMissingCommand() throws InterruptedException {
     Result result = command("no-such-command {node}").run(cluster, old, primary, "pg_old");
 
     assertThat(result.succeeded()).isFalse();
@@ -81,7 +81,7 @@ class RejoinCommandTest {
   /** As {@code pg_ctl start} without {@code -l} leaves the server. */
   @Test
   @Timeout(20)
-  void whatItLeavesRunningHoldsNobodyUp() throws Exception {
+  void doesNotWaitForBackgroundChildren() throws Exception {
     Path script = directory.resolve("rejoin");
     Files.writeString(script, "sleep 60 & echo started $!");
 
@@ -95,7 +95,7 @@ class RejoinCommandTest {
 
   @Test
   @Timeout(20)
-  void whoPrintsMoreThanIsKeptIsNotHeldUp() throws InterruptedException {
+  void drainsOutputBeyondLimit() throws InterruptedException {
     Result result = command("seq 200000").run(cluster, old, primary, "pg_old");
 
     assertThat(result.succeeded()).isTrue();
@@ -104,7 +104,7 @@ class RejoinCommandTest {
 
   @Test
   @Timeout(20)
-  void oneThatDoesNotReturnIsStopped() throws InterruptedException {
+  void stopsCommandOnTimeout() throws InterruptedException {
     RejoinCommand command = new RejoinCommand("sleep 60", Duration.ofMillis(200), new SystemTime());
 
     Result result = command.run(cluster, old, primary, "pg_old");
@@ -115,7 +115,7 @@ class RejoinCommandTest {
 
   @Test
   @Timeout(20)
-  void soIsWhatItStarted() throws Exception {
+  void stopsChildProcessesOnTimeout() throws Exception {
     Path script = directory.resolve("rejoin");
     Path started = directory.resolve("started");
     Files.writeString(script, "sleep 60 & echo $! > " + started + "; wait");

@@ -35,12 +35,12 @@ class RejoinScriptIT {
     "plain, namesake",
     "plain, removed"
   })
-  void anOldPrimaryStreamsAgainWithItsOwnSettings(String layout, String way) throws Exception {
+  void formerPrimaryRejoinsWithItsOwnSettings(String layout, String way) throws Exception {
     run(asPostgres("bash", directory + "/trial.sh", layout, way, port(), port()));
   }
 
   @Test
-  void aCopyStandsOnTheDisksOfTheOldData() throws Exception {
+  void baseBackupReusesOriginalVolumes() throws Exception {
     assumeTrue(
         start(asPostgres("unshare", "--map-current-user", "--mount", "true")).waitFor() == 0,
         "needs user namespaces, for mounts of its own");

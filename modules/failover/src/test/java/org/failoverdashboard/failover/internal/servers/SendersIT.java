@@ -29,7 +29,7 @@ final class SendersIT extends OldPrimary {
 
   /** What it wrote since would keep a standby from following the new primary. */
   @Test
-  void aServerWhoseHistoryIsOverFeedsNobody() throws Exception {
+  void replacedPrimarySendsNoWal() throws Exception {
     try (Connection standby = receiver();
         Statement statement = standby.createStatement()) {
       statement.execute("IDENTIFY_SYSTEM");
@@ -45,7 +45,7 @@ final class SendersIT extends OldPrimary {
   }
 
   @Test
-  void itsPlacesForStandbysAreGivenBack() throws Exception {
+  void releasesBlockedWalSenders() throws Exception {
     Senders senders = new Senders(connections, Thread.ofVirtual().factory());
     while (ask(old, ALL_TAKEN).equals("f")) {
       senders.take(node(old));
@@ -63,7 +63,7 @@ final class SendersIT extends OldPrimary {
 
   /** Its host lost its power, and the server has not noticed. */
   @Test
-  void thePlacesOfAnObserverThatVanishedAreFreedOnAPublishedPrimary() throws Exception {
+  void unblocksSendersOfFailedInstanceOnPublishedPrimary() throws Exception {
     Senders vanished = new Senders(connections, Thread.ofVirtual().factory());
     while (ask(old, ALL_TAKEN).equals("f")) {
       vanished.take(node(old));
@@ -78,7 +78,7 @@ final class SendersIT extends OldPrimary {
   }
 
   @Test
-  void halfOfItsLimitedSessionsAreLeftToTheObservers() throws Exception {
+  void reservesHalfOfConnectionLimitForMonitoring() throws Exception {
     execute(
         old,
         "create role few login replication connection limit 19 password 'x'",

@@ -85,7 +85,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
           new EventEmitter(told::add, () -> new UUID(0, 7), new SystemTime()));
 
   @Test
-  void aSlotThatIsMissingIsMadeAndTold() throws SQLException {
+  void createsAndReportsMissingSlot() throws SQLException {
     keeper.tend();
 
     assertThat(done).containsExactly("Create beta on alpha");
@@ -96,14 +96,14 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
           assertThat(event.stream()).isEqualTo("cluster:orders");
           assertThat(event.reason())
               .isEqualTo(
-                  "slot beta of alpha: alpha now keeps WAL for beta, should that one have to stream"
+                  "slot beta of alpha: alpha now retains WAL in case beta has to stream"
                       + " from it");
           assertThat(event.payload()).containsEntry("node", "alpha").containsEntry("slot", "beta");
         });
   }
 
   @Test
-  void byWhichSlotANodeStreamsIsNotedOnce() throws SQLException {
+  void storesSlotNameOnce() throws SQLException {
     keeper.tend();
     keeper.tend();
 
@@ -113,7 +113,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
 
   /** One that is cut says nothing, and the control database may have gone back. */
   @Test
-  void whatAStandbyStreamsFromIsNotedWheneverItIsNotKnown() throws SQLException {
+  void storesUpstreamWheneverItIsMissing() throws SQLException {
     keeper.tend();
     upstream = "";
     keeper.tend();
@@ -131,7 +131,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whoDoesNotLeadTouchesNothing() throws SQLException {
+  void changesNothingWithoutLeadership() throws SQLException {
     leads = false;
 
     keeper.tend();
@@ -141,7 +141,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whoeverLosesTheLeadMeanwhileLeavesTheRest() throws SQLException {
+  void stopsAfterLosingLeadership() throws SQLException {
     slots.put(beta, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
     afterEach = () -> leads = false;
 
@@ -154,7 +154,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void aPausedClusterIsLeftAlone() throws SQLException {
+  void skipsPausedCluster() throws SQLException {
     paused = true;
 
     keeper.tend();
@@ -163,7 +163,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void aClusterThatIsWatchedOnlyIsLeftAlone() throws SQLException {
+  void skipsMonitorOnlyCluster() throws SQLException {
     watchedOnly = true;
 
     keeper.tend();
@@ -175,7 +175,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   @EnumSource(
       mode = Mode.EXCLUDE,
       names = {"HEALTHY", "DEGRADED", "COMMITS_STALLED"})
-  void aClusterWhosePrimaryTakesNoWritesIsLeftAlone(Kind kind) throws SQLException {
+  void skipsClusterWithoutWritablePrimary(Kind kind) throws SQLException {
     diagnosed = kind;
 
     keeper.tend();
@@ -184,7 +184,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whereThereIsNoRoomForDataSlotsAreKeptInBounds() throws SQLException {
+  void limitsSlotsWhenDiskIsFull() throws SQLException {
     diagnosed = Kind.WRITES_STALLED;
     checked = new WriteCheck(0, new WriteCheck.NoRoom("No space left on device"));
 
@@ -195,7 +195,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
 
   /** A missing slot may be all that keeps the standby away for which commits wait. */
   @Test
-  void whileCommitsWaitForAStandbyItsSlotIsMade() throws SQLException {
+  void createsSlotWhileCommitsAreStalled() throws SQLException {
     diagnosed = Kind.COMMITS_STALLED;
 
     keeper.tend();
@@ -204,7 +204,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whoDoesNotAnswerIsNotAskedAndItsSlotIsKept() throws SQLException {
+  void keepsSlotOfUnresponsiveNode() throws SQLException {
     keeper.tend();
     slots.put(alpha, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
     done.clear();
@@ -219,7 +219,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void aSlotThatKeepsMuchIsToldOnceUntilItDoesNoMore() throws SQLException {
+  void warnsOncePerPeriodOfHighRetention() throws SQLException {
     noted.put(beta.id(), "beta");
     down.add("beta");
     slots.put(alpha, List.of(new Slot("beta", false, new Lsn(1), MORE_THAN_HALF, false, false)));
@@ -236,7 +236,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whatKeepsTooMuchForSomebodyWhoIsAwayIsDroppedAndToldWithTheReason() throws SQLException {
+  void dropsAndReportsOversizedSlotOfUnavailableNode() throws SQLException {
     noted.put(beta.id(), "beta");
     down.add("beta");
     slots.put(
@@ -257,7 +257,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whatCouldNotBeDoneIsNotToldAndDoesNotKeepTheRestFromIt() throws SQLException {
+  void continuesWithoutEventAfterFailedTask() throws SQLException {
     slots.put(beta, List.of(new Slot("beta", false, new Lsn(1), 1, false, false)));
     failing.add("Create beta on alpha");
 
@@ -268,7 +268,7 @@ class SlotKeeperTest implements SlotKeeper.Notes, SlotKeeper.SlotAccess, Lookout
   }
 
   @Test
-  void whatSomebodyElseHasDoneIsNotTold() throws SQLException {
+  void emitsNoEventForTaskAlreadyDone() throws SQLException {
     nothingToDo = true;
 
     keeper.tend();

@@ -16,7 +16,7 @@ class SlotRowsIT extends OneCluster {
   private static final String KEY = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=";
 
   @Test
-  void bySlotsNodesAreKnownAfterTheyAreGone() throws SQLException {
+  void remembersSlotsOfUnavailableNodes() throws SQLException {
     SlotRows slots = new SlotRows(database);
 
     slots.note(heir.id(), "first");
@@ -27,7 +27,7 @@ class SlotRowsIT extends OneCluster {
   }
 
   @Test
-  void fromWhomIsKeptForWhoeverMayOpenIt() throws SQLException {
+  void storesUpstreamEncrypted() throws SQLException {
     UpstreamRows upstreams = new UpstreamRows(database, SecretTools.sealer(KEY, null));
 
     upstreams.note(heir.id(), "host=old password=x");

@@ -97,7 +97,7 @@ final class SlotsIT {
   }
 
   @Test
-  void aStandbyThatWasBehindFindsItsWalOnTheNewPrimary() throws Exception {
+  void newPrimaryRetainsWalForLaggingStandby() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     assertThat(slotsOf(old)).containsExactlyInAnyOrder(slot(chosen), slot(behind));
@@ -124,7 +124,7 @@ final class SlotsIT {
 
   /** The first commit waits for a standby, which waits for its slot. */
   @Test
-  void aSlotIsMadeWhileTheNewPrimaryWaitsForItsStandby() throws Exception {
+  void createsSlotWhileNewPrimaryAwaitsStandby() throws Exception {
     execute(chosen, "alter system set synchronous_standby_names = '*'");
     execute(chosen, "select pg_reload_conf()");
     JdbcServers servers = new JdbcServers(connections, node -> false, node -> 1, time);
@@ -147,7 +147,7 @@ final class SlotsIT {
   }
 
   @Test
-  void onAStandbyItGoesOnAndOfADeadNodeItIsDroppedAtTheLimit() throws Exception {
+  void advancesStandbySlotAndDropsDeadNodeSlotAtLimit() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     String before = restart(chosen, slot(behind));
@@ -164,7 +164,7 @@ final class SlotsIT {
   }
 
   @Test
-  void onThePrimaryTheSlotOfACascadeGoesOn() throws Exception {
+  void advancesSlotOfCascadingStandbyOnPrimary() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     turnBehindTo(chosen);
@@ -179,7 +179,7 @@ final class SlotsIT {
 
   /** Nobody but this program moves that on there, and the cascade passes it to the primary. */
   @Test
-  void theSlotThatAStandbyLeftOnACascadeKeepsNoRows() throws Exception {
+  void abandonedCascadeSlotRetainsNoRows() throws Exception {
     String keepsRows =
         "select xmin is not null from pg_replication_slots where slot_name = '"
             + slot(behind)
@@ -205,7 +205,7 @@ final class SlotsIT {
 
   /** It tells for ever where its replay ended. */
   @Test
-  void aSlotGoesOnAlsoOnAServerThatWasPromoted() throws Exception {
+  void advancesSlotOnPromotedServer() throws Exception {
     execute(chosen, "select pg_promote()");
     execute(chosen, "select pg_create_physical_replication_slot('away', true)");
     execute(chosen, "select pg_logical_emit_message(true, 'test', 'more')");
@@ -217,7 +217,7 @@ final class SlotsIT {
   }
 
   @Test
-  void aStandbyStreamsWithoutItsSlotWhereTheNewPrimaryHasNoRoomForIt() throws Exception {
+  void streamsWithoutSlotWhenSlotsAreExhausted() throws Exception {
     Upstreams upstreams = new Upstreams(sql, new Receivers(sql, _ -> 1, time), time);
     String upstream = upstreams.upstream(node(behind)).connection();
     new Receivers(sql, node -> 1, time).cut(node(behind), PATIENCE);
@@ -236,7 +236,7 @@ final class SlotsIT {
 
   /** Each streamed from a server of its own until then. */
   @Test
-  void ofTwoStandbysWithOneSlotTheSecondStreamsWithoutIt() throws Exception {
+  void secondStandbyWithSameSlotNameStreamsWithoutSlot() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     Upstreams upstreams = new Upstreams(sql, new Receivers(sql, _ -> 1, time), time);
@@ -263,7 +263,7 @@ final class SlotsIT {
 
   /** From 18 on nobody can stream by one that was invalidated, nor can it be moved on. */
   @Test
-  void anInvalidatedSlotIsMadeAnewBeforeAStandbyIsTurnedTowardsIt() throws Exception {
+  void recreatesInvalidatedSlotBeforeRepointing() throws Exception {
     String status = "select wal_status from pg_replication_slots where slot_name = 'away'";
     execute(old, "alter system set max_slot_wal_keep_size = '1MB'");
     execute(old, "select pg_reload_conf()");
@@ -279,7 +279,7 @@ final class SlotsIT {
 
   /** On 16 and 17 it streams by the old one again, which keeps nothing for its next absence. */
   @Test
-  void anInvalidatedSlotIsMadeAnewWhileItsStandbyStreamsByIt() throws Exception {
+  void recreatesInvalidatedSlotInUse() throws Exception {
     tend(old);
     assertThat(cluster.awaitStreaming(old)).isTrue();
     streamBySlot(behind, "");
@@ -326,7 +326,7 @@ final class SlotsIT {
 
   /** As it is without {@code immediately_reserve}. */
   @Test
-  void aSlotThatSomebodyMadeOnAStandbyKeepsWalFromThenOn() throws Exception {
+  void manuallyCreatedStandbySlotStartsRetainingWal() throws Exception {
     execute(chosen, "select pg_create_physical_replication_slot('" + slot(behind) + "')");
     assertThat(restart(chosen, slot(behind))).isNull();
 

@@ -81,7 +81,7 @@ class SwitchoverIT {
 
   @ParameterizedTest(name = "synchronous: {0}")
   @ValueSource(booleans = {true, false})
-  void noAcknowledgedRowIsLostThereAndBack(boolean synchronous) throws Exception {
+  void roundTripLosesNoAcknowledgedRows(boolean synchronous) throws Exception {
     try (LabCluster lab = lab(synchronous);
         LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time);
         Insisting insisting = new Insisting(lab)) {
@@ -122,7 +122,7 @@ class SwitchoverIT {
 
   @Test
   @Tag("slow")
-  void aTargetThatCannotCatchUpGivesThePrimaryItsWritabilityBack() throws Exception {
+  void releasesPrimaryWhenTargetCannotCatchUp() throws Exception {
     try (LabCluster lab = lab(false);
         LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {
       LabNode primary = lab.nodes().get(0);
@@ -153,7 +153,7 @@ class SwitchoverIT {
   /** Its receiver outlives the cut, and it turns towards the new primary once the report ended. */
   @Test
   @Tag("slow")
-  void aReportOnTheThirdServerHoldsNoWritesUpForLong() throws Exception {
+  void longQueryOnOtherStandbyDoesNotBlockWrites() throws Exception {
     try (LabCluster lab = lab(true);
         LabWriter writer = LabWriter.start(lab, OFTEN, PATIENCE, time)) {
       LabNode first = lab.nodes().get(0);
