@@ -16,12 +16,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on a user's request to adopt a writable node as the primary, and reports which data would be lost.
+ * Decides on a user's request to adopt a writable node as the primary, and reports which data would
+ * be lost.
  */
 public final class Adoption {
   /**
- * The switchover guards that apply. A running failover is awaited instead, and yields if its candidate is gone.
- */
+   * The switchover guards that apply. A running failover is awaited instead, and yields if its
+   * candidate is gone.
+   */
   private static final Set<String> GUARDS =
       Set.of("paused", "not-leading", "control-database-down");
 
@@ -57,8 +59,9 @@ public final class Adoption {
   }
 
   /**
- * Whether the target is a fenced node that adoption may unfence: the published primary, or any node if there is no primary.
- */
+   * Whether the target is a fenced node that adoption may unfence: the published primary, or any
+   * node if there is no primary.
+   */
   private static boolean isFenced(ClusterObservations seen, NodeObservations target) {
     NodeId published = seen.cluster().primary();
     boolean wanted =
@@ -92,9 +95,7 @@ public final class Adoption {
         : "is configured as read-only: turn default_transaction_read_only off and try again";
   }
 
-  /**
- * Describes the data that exists only on the published primary or on other writable nodes.
- */
+  /** Describes the data that exists only on the published primary or on other writable nodes. */
   private static String onOneSideOnly(ClusterObservations seen, NodeObservations target) {
     return seen.nodes().stream()
         .filter(other -> !other.node().id().equals(target.node().id()))
@@ -125,9 +126,7 @@ public final class Adoption {
                     : "it is unknown which rows exist only on %s".formatted(name));
   }
 
-  /**
- * Estimates the loss relative to the published primary.
- */
+  /** Estimates the loss relative to the published primary. */
   private static @Nullable Loss loss(ClusterObservations seen, NodeObservations target) {
     return seen.primary()
         .filter(primary -> !primary.node().id().equals(target.node().id()))

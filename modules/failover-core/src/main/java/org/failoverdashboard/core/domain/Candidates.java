@@ -22,16 +22,16 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Ranks the standbys for promotion and selects the best eligible one.
- */
+/** Ranks the standbys for promotion and selects the best eligible one. */
 public final class Candidates {
   private Candidates() {}
 
   /**
- * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery delays, synchronous status and {@link #preference}.
- * @param readings the known positions; a standby without one is ineligible
- */
+   * Returns all standbys, eligible ones first. They are ranked by WAL position, absence of recovery
+   * delays, synchronous status and {@link #preference}.
+   *
+   * @param readings the known positions; a standby without one is ineligible
+   */
   public static List<Candidate> of(Electorate electorate, Collection<Reading> readings) {
     Map<NodeId, Reading> byNode =
         readings.stream().collect(Collectors.toMap(read -> read.node().id(), Function.identity()));
@@ -43,11 +43,12 @@ public final class Candidates {
   }
 
   /**
- * Selects the standby to promote from the final positions.
- * @param electorate the cluster when the primary was last seen
- * @param readings the positions of the detached standbys
- * @param gone nodes that were read but can no longer be promoted
- */
+   * Selects the standby to promote from the final positions.
+   *
+   * @param electorate the cluster when the primary was last seen
+   * @param readings the positions of the detached standbys
+   * @param gone nodes that were read but can no longer be promoted
+   */
   public static Choice choose(
       Electorate electorate, Collection<Reading> readings, Set<NodeId> gone) {
     List<Candidate> candidates =
@@ -65,9 +66,7 @@ public final class Candidates {
         .orElseGet(() -> new Choice.Promote(best.node(), loss));
   }
 
-  /**
- * Explains why no standby is eligible.
- */
+  /** Explains why no standby is eligible. */
   public static String whyNone(List<Candidate> candidates) {
     if (candidates.isEmpty()) {
       return "the cluster has no standby";
@@ -119,8 +118,9 @@ public final class Candidates {
   }
 
   /**
- * A node in a closed region is eligible if the primary is still in that region, or if it is the requested target.
- */
+   * A node in a closed region is eligible if the primary is still in that region, or if it is the
+   * requested target.
+   */
   private static boolean isWanted(Electorate electorate, Node node) {
     Order order = electorate.order();
     boolean ordered = order != null && node.id().equals(order.target());
@@ -132,16 +132,14 @@ public final class Candidates {
             .isPresent();
   }
 
-  /**
- * Applies to failovers only. A switchover never targets a closed region.
- */
+  /** Applies to failovers only. A switchover never targets a closed region. */
   static String closed(Node node) {
-    return "is in " + node.region() + ", which is closed: select it as the target, or fail back to the region";
+    return "is in "
+        + node.region()
+        + ", which is closed: select it as the target, or fail back to the region";
   }
 
-  /**
- * Explains why a standby's position is not final or complete.
- */
+  /** Explains why a standby's position is not final or complete. */
   static String whyNotWhole(Reading reading) {
     String heldUp = reading.heldUpBy() == null ? "" : ", and " + reading.heldUpBy();
     if (reading.receivesFrom() != null) {
@@ -149,7 +147,8 @@ public final class Candidates {
     }
     return switch (reading.extent()) {
       case WHOLE -> "was read";
-      case REPLAYING -> "is still replaying its local WAL, at %s%s".formatted(reading.position(), heldUp);
+      case REPLAYING ->
+          "is still replaying its local WAL, at %s%s".formatted(reading.position(), heldUp);
       case LESS_THAN_BEFORE ->
           "holds WAL up to %s, but previously held more".formatted(reading.position());
     };
@@ -182,9 +181,10 @@ public final class Candidates {
   }
 
   /**
- * Explains why the first candidate ranks above the second; null if fewer than two are eligible.
- * @param candidates as sorted by {@link #of}
- */
+   * Explains why the first candidate ranks above the second; null if fewer than two are eligible.
+   *
+   * @param candidates as sorted by {@link #of}
+   */
   public static @Nullable String whyFirst(List<Candidate> candidates, Policy policy) {
     List<Candidate> able = candidates.stream().filter(Candidate::eligible).limit(2).toList();
     if (able.size() < 2) {
@@ -222,14 +222,16 @@ public final class Candidates {
   }
 
   /**
- * Describes the later failback. Letting the preferred standby catch up first would extend the outage.
- */
+   * Describes the later failback. Letting the preferred standby catch up first would extend the
+   * outage.
+   */
   private static String wayHome(Candidate first, Candidate preferred, Policy policy) {
     if (regionRank(policy, preferred.node()) >= regionRank(policy, first.node())) {
       return "";
     }
     return DailyHours.of(policy.home())
-        .map(hours -> "; failback is scheduled between %s and %s UTC".formatted(hours.from(), hours.to()))
+        .map(hours ->
+            "; failback is scheduled between %s and %s UTC".formatted(hours.from(), hours.to()))
         .orElse("; set the policy field home to a daily time window to fail back automatically");
   }
 
@@ -238,17 +240,16 @@ public final class Candidates {
     return rank < 0 ? Integer.MAX_VALUE : rank;
   }
 
-  /**
- * The result of the selection, based on final WAL positions.
- */
+  /** The result of the selection, based on final WAL positions. */
   public sealed interface Choice {
     /** Promote this standby. */
     record Promote(Node node, Loss loss) implements Choice {}
 
     /**
- * No standby may be promoted.
- * @param rule the ID of the rule that forbids it
- */
+     * No standby may be promoted.
+     *
+     * @param rule the ID of the rule that forbids it
+     */
     record Refuse(String rule, String reason, List<Candidate> candidates) implements Choice {
       public Refuse {
         candidates = List.copyOf(candidates);

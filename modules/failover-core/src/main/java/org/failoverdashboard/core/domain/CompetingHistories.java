@@ -11,7 +11,9 @@ import org.failoverdashboard.monitoring.api.observations.ClusterObservations;
 import org.failoverdashboard.monitoring.api.observations.Lineage;
 
 /**
- * Detects standbys whose timeline has diverged from the published primary's. Such a timeline comes from another promotion and may hold acknowledged rows that exist nowhere else.
+ * Detects standbys whose timeline has diverged from the published primary's. Such a timeline comes
+ * from another promotion and may hold acknowledged rows that exist nowhere else.
+ *
  * <p>A standby on an earlier timeline cannot be promoted, but does not block other candidates.
  */
 public final class CompetingHistories {
@@ -19,18 +21,14 @@ public final class CompetingHistories {
 
   private CompetingHistories() {}
 
-  /**
- * Returns a refusal if timeline IDs conflict and no operator has chosen a history.
- */
+  /** Returns a refusal if timeline IDs conflict and no operator has chosen a history. */
   public static Optional<Refusal> competing(Electorate electorate, Collection<Reading> readings) {
     return chosen(electorate) || readings.stream().noneMatch(reading -> ahead(electorate, reading))
         ? Optional.empty()
         : Optional.of(new Refusal(COMPETING, timelines(electorate, readings)));
   }
 
-  /**
- * Also uses the timeline history files to detect divergence.
- */
+  /** Also uses the timeline history files to detect divergence. */
   static Optional<Refusal> competing(
       Electorate electorate, Collection<Reading> readings, ClusterObservations seen) {
     List<Reading> competing =

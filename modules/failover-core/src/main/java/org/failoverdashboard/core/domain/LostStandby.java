@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.postgres.ConnectionString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reachable standby that may have to be repointed to the published primary. It may have missed a failover, been left detached, or lost its upstream in a cascade.
+ * A reachable standby that may have to be repointed to the published primary. It may have missed a
+ * failover, been left detached, or lost its upstream in a cascade.
+ *
  * @param primary the published primary, which accepts writes
  */
 public record LostStandby(
@@ -28,35 +30,29 @@ public record LostStandby(
   private static final Set<Meaning> GONE =
       EnumSet.of(Meaning.DEAD_AT_ONCE, Meaning.DEAD_AFTER_SILENCE);
 
-  /**
- * Time for an upstream host to reboot, so that intended cascades are preserved.
- */
+  /** Time for an upstream host to reboot, so that intended cascades are preserved. */
   private static final Duration RESTARTED = Duration.ofMinutes(1);
 
-  /**
- * The shorter wait that applies while commits lack synchronous standbys.
- */
+  /** The shorter wait that applies while commits lack synchronous standbys. */
   private static final Duration AWAITED = Duration.ofSeconds(4);
 
   /**
- * Returns the standbys that receive no WAL from a writable primary, except those in maintenance.
- */
+   * Returns the standbys that receive no WAL from a writable primary, except those in maintenance.
+   */
   public static List<LostStandby> in(ClusterObservations seen) {
     return standbys(seen).stream().filter(LostStandby::lost).toList();
   }
 
   /**
- * Returns the standbys that stream through another standby, by design or after a missed failover.
- */
+   * Returns the standbys that stream through another standby, by design or after a missed failover.
+   */
   public static List<LostStandby> cascades(ClusterObservations seen) {
     return standbys(seen).stream()
         .filter(node -> node.isOfItsDatabase() && node.follows() && node.feeder().isPresent())
         .toList();
   }
 
-  /**
- * Returns the standbys that stream directly from the published primary.
- */
+  /** Returns the standbys that stream directly from the published primary. */
   public static List<LostStandby> direct(ClusterObservations seen) {
     return standbys(seen).stream()
         .filter(node -> node.isOfItsDatabase() && node.follows() && node.isFedByPrimary())
@@ -74,9 +70,7 @@ public record LostStandby(
         .toList();
   }
 
-  /**
- * A cascading standby changes timeline together with its upstream.
- */
+  /** A cascading standby changes timeline together with its upstream. */
   private boolean lost() {
     return isOfItsDatabase() && !follows() && feeder().isEmpty();
   }
@@ -97,9 +91,7 @@ public record LostStandby(
             || cluster.sends(primary, standby));
   }
 
-  /**
- * Returns its upstream standby, if any.
- */
+  /** Returns its upstream standby, if any. */
   public Optional<Node> feeder() {
     return feeder(cluster, standby);
   }
@@ -141,9 +133,11 @@ public record LostStandby(
   }
 
   /**
- * Whether it needs repointing: it is on an old timeline, or its upstream is down or a former primary. Repointing does not fix password or network problems.
- * @param upstream its non-empty {@code primary_conninfo}
- */
+   * Whether it needs repointing: it is on an old timeline, or its upstream is down or a former
+   * primary. Repointing does not fix password or network problems.
+   *
+   * @param upstream its non-empty {@code primary_conninfo}
+   */
   public boolean isMisled(ConnectionString upstream, long nowNanos) {
     boolean leftBehind = state().timeline() < timeline(primary);
     if (isCascade(upstream)) {
@@ -156,24 +150,18 @@ public record LostStandby(
                     || node.lastKnown().filter(known -> !known.inRecovery()).isPresent());
   }
 
-  /**
- * Whether its configured upstream is another streaming standby.
- */
+  /** Whether its configured upstream is another streaming standby. */
   public boolean isCascade(ConnectionString upstream) {
     return named(upstream).anyMatch(LostStandby::relays);
   }
 
-  /**
- * A standby connects only after it has replayed its local WAL.
- */
+  /** A standby connects only after it has replayed its local WAL. */
   private boolean hasReplayedItsOwn() {
     Recovery recovery = state().recovery();
     return recovery == null || recovery.complete();
   }
 
-  /**
- * Also identifies a failed upstream whose address is spelled differently in the inventory.
- */
+  /** Also identifies a failed upstream whose address is spelled differently in the inventory. */
   private Stream<NodeObservations> named(ConnectionString upstream) {
     List<HostPort> named = upstream.addresses();
     boolean unchanged =
@@ -197,10 +185,14 @@ public record LostStandby(
   }
 
   /**
- * Returns why repointing is unsafe, if it is.
- * <p>PostgreSQL rejects a timeline that forked before the standby's position (xlogrecovery.c, {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}), but cannot distinguish two timelines with the same ID.
- * @param ambiguous timeline IDs that two promotions have used
- */
+   * Returns why repointing is unsafe, if it is.
+   *
+   * <p>PostgreSQL rejects a timeline that forked before the standby's position (xlogrecovery.c,
+   * {@code rescanLatestTimeLine}; walsender.c, {@code StartReplication}), but cannot distinguish
+   * two timelines with the same ID.
+   *
+   * @param ambiguous timeline IDs that two promotions have used
+   */
   public Optional<String> obstacle(Set<Integer> ambiguous) {
     int own = state().timeline();
     String leader = primary.node().name();
@@ -222,13 +214,14 @@ public record LostStandby(
             "cannot verify that its timeline %d matches that of %s: pg_wal/%08X.history must exist"
                     .formatted(own, leader, own)
                 + " on both nodes, and reading it requires GRANT EXECUTE ON FUNCTION"
-+ " pg_read_file(text, bigint, bigint, boolean)")
+                + " pg_read_file(text, bigint, bigint, boolean)")
         : Optional.empty();
   }
 
   /**
- * Whether it continued on the former primary's timeline past the fork. Divergence caused by another promotion is left to an operator.
- */
+   * Whether it continued on the former primary's timeline past the fork. Divergence caused by
+   * another promotion is left to an operator.
+   */
   public boolean isAstray(Set<Integer> ambiguous) {
     int own = state().timeline();
     return own < timeline(primary)
@@ -237,9 +230,10 @@ public record LostStandby(
   }
 
   /**
- * Whether its data can be replaced without destroying the only copy of an acknowledged commit.
- * @param whole the timelines that ended without data loss
- */
+   * Whether its data can be replaced without destroying the only copy of an acknowledged commit.
+   *
+   * @param whole the timelines that ended without data loss
+   */
   public boolean isSpare(Set<Integer> whole) {
     return whole.contains(state().timeline())
         || cluster.others().stream()
@@ -247,9 +241,7 @@ public record LostStandby(
             .anyMatch(this::isHeldByOldPrimary);
   }
 
-  /**
- * Another standby does not count, because it may be rebuilt at the same time.
- */
+  /** Another standby does not count, because it may be rebuilt at the same time. */
   private boolean isHeldByOldPrimary(ServerState other) {
     return !other.inRecovery()
         && other.systemIdentifier().equals(state().systemIdentifier())

@@ -16,15 +16,17 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Checks whether a current or future primary has enough synchronous standbys. Each method returns a clause that describes the shortfall, or nothing.
+ * Checks whether a current or future primary has enough synchronous standbys. Each method returns a
+ * clause that describes the shortfall, or nothing.
  */
 public final class Quorum {
   private Quorum() {}
 
   /**
- * Explains why commits would block after the decision is executed.
- * @param supposed the cluster without the nodes that are assumed lost
- */
+   * Explains why commits would block after the decision is executed.
+   *
+   * @param supposed the cluster without the nodes that are assumed lost
+   */
   public static Optional<String> whyWritesWait(Snapshot supposed, Decision decision) {
     return switch (supposed.diagnosis().kind()) {
       case COMMITS_STALLED -> Optional.of(supposed.diagnosis().evidence());
@@ -57,9 +59,11 @@ public final class Quorum {
   }
 
   /**
- * Explains why commits would block if this standby were promoted.
- * @param others the remaining standbys; those in maintenance or with delayed or paused replay do not count
- */
+   * Explains why commits would block if this standby were promoted.
+   *
+   * @param others the remaining standbys; those in maintenance or with delayed or paused replay do
+   *     not count
+   */
   public static Optional<String> whyPromotedWaits(
       Snapshot snapshot, NodeId promoted, Collection<Node> others) {
     return lacking(
@@ -78,8 +82,9 @@ public final class Quorum {
   }
 
   /**
- * Explains why commits block on the published primary. Only direct standbys count (PostgreSQL manual, 26.2.7 "Cascading Replication").
- */
+   * Explains why commits block on the published primary. Only direct standbys count (PostgreSQL
+   * manual, 26.2.7 "Cascading Replication").
+   */
   public static Optional<String> whyPrimaryWaits(Snapshot snapshot, NodeId primary) {
     ClusterObservations seen = snapshot.observations();
     return lacking(

@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code standby_cluster} section of a Patroni dynamic configuration, with the patches that change it. A null in a patch removes the key.
+ * The {@code standby_cluster} section of a Patroni dynamic configuration, with the patches that
+ * change it. A null in a patch removes the key.
+ *
  * @param host comma-separated hosts; null if unset
  * @param port the matching ports
  * @param slot the replication slot; null if unset
@@ -37,15 +39,14 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
   }
 
   /**
- * Follows the server even if it is read-only. With a slot, Patroni would require a writable server ({@code build_recovery_params} in {@code patroni/postgresql/config.py}).
- */
+   * Follows the server even if it is read-only. With a slot, Patroni would require a writable
+   * server ({@code build_recovery_params} in {@code patroni/postgresql/config.py}).
+   */
   public static StandbyConfig following(HostPort server) {
     return new StandbyConfig(server.host(), String.valueOf(server.port()), null);
   }
 
-  /**
- * Returns the configuration for the reverse direction, with the same slot name.
- */
+  /** Returns the configuration for the reverse direction, with the same slot name. */
   public StandbyConfig turned(List<Node> nodes) {
     return new StandbyConfig(
         each(nodes, HostPort::host), each(nodes, at -> String.valueOf(at.port())), slot);
@@ -55,16 +56,15 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return nodes.stream().map(Node::replicationAddress).map(part).collect(joining(","));
   }
 
-  /**
- * Returns the patch that repoints a standby cluster.
- */
+  /** Returns the patch that repoints a standby cluster. */
   public Map<String, @Nullable Object> redirection() {
     return Map.of(KEY, members());
   }
 
   /**
- * Returns the patch that demotes a primary cluster. Nulls are omitted because Patroni would store them ({@code patch_config} in {@code patroni/utils.py}).
- */
+   * Returns the patch that demotes a primary cluster. Nulls are omitted because Patroni would store
+   * them ({@code patch_config} in {@code patroni/utils.py}).
+   */
   public Map<String, @Nullable Object> demotion() {
     Map<String, @Nullable Object> set = members();
     set.values().removeIf(Objects::isNull);
@@ -79,9 +79,7 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return said;
   }
 
-  /**
- * Returns the patch that promotes a standby cluster and creates the slot.
- */
+  /** Returns the patch that promotes a standby cluster and creates the slot. */
   public Map<String, @Nullable Object> promotion() {
     Map<String, @Nullable Object> said = new HashMap<>(mainCluster());
     if (slot != null) {
@@ -90,18 +88,14 @@ public record StandbyConfig(@Nullable String host, @Nullable String port, @Nulla
     return said;
   }
 
-  /**
- * Returns the idempotent patch that makes a cluster the primary cluster.
- */
+  /** Returns the idempotent patch that makes a cluster the primary cluster. */
   public static Map<String, @Nullable Object> mainCluster() {
     Map<String, @Nullable Object> said = new HashMap<>();
     said.put(KEY, null);
     return said;
   }
 
-  /**
- * Returns the patch that drops the unused slot, which would retain WAL indefinitely.
- */
+  /** Returns the patch that drops the unused slot, which would retain WAL indefinitely. */
   public Optional<Map<String, @Nullable Object>> release(Map<String, Object> config) {
     if (slot == null || !(config.get(SLOTS) instanceof Map<?, ?> all && all.containsKey(slot))) {
       return Optional.empty();

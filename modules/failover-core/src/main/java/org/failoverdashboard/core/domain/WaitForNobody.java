@@ -9,15 +9,18 @@ import org.failoverdashboard.monitoring.api.sql.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and parses the {@code synchronous_standby_names} value that fences a server. No standby matches it, so no commit is acknowledged. The value embeds the previous settings, so they can be restored without other records.
- * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off both {@code synchronous_commit} and read-only mode, through settings ({@link #UNHELD}) or in a session ({@link #LOOSE}).
+ * Builds and parses the {@code synchronous_standby_names} value that fences a server. No standby
+ * matches it, so no commit is acknowledged. The value embeds the previous settings, so they can be
+ * restored without other records.
+ *
+ * <p>Roles and sessions cannot override this setting. They bypass the fence only by turning off
+ * both {@code synchronous_commit} and read-only mode, through settings ({@link #UNHELD}) or in a
+ * session ({@link #LOOSE}).
  */
 public final class WaitForNobody {
   private static final String MARK = "failover-dashboard: nobody, ";
 
-  /**
- * A fence uses term 0. Earlier releases wrote {@code fenced}.
- */
+  /** A fence uses term 0. Earlier releases wrote {@code fenced}. */
   private static final Pattern FORM =
       Pattern.compile(
           Pattern.quote(MARK)
@@ -25,8 +28,9 @@ public final class WaitForNobody {
           Pattern.DOTALL);
 
   /**
- * Selects the roles and databases whose settings bypass the fence: {@code setrole} and {@code setdatabase} (0 for any), {@code owner} and {@code remedy}. A switchover may lose their writes.
- */
+   * Selects the roles and databases whose settings bypass the fence: {@code setrole} and {@code
+   * setdatabase} (0 for any), {@code owner} and {@code remedy}. A switchover may lose their writes.
+   */
   public static final String UNHELD =
       """
       select greatest(w.setrole, r.setrole) as setrole,
@@ -41,8 +45,9 @@ public final class WaitForNobody {
           .replace("{own}", ServerSettings.OF_OWNERS);
 
   /**
- * Selects the roles and databases with asynchronous commits, with the columns of {@link #UNHELD}. Their sessions bypass the fence by switching to read-write.
- */
+   * Selects the roles and databases with asynchronous commits, with the columns of {@link #UNHELD}.
+   * Their sessions bypass the fence by switching to read-write.
+   */
   public static final String LOOSE =
       """
       select setrole, setdatabase, owner,
@@ -52,8 +57,10 @@ public final class WaitForNobody {
           .formatted(ServerSettings.OF_OWNERS);
 
   /**
- * Selects the enabled subscriptions: {@code datname}, {@code subname} and {@code remedy}. Their workers bypass the fence, and confirmed rows are never sent again (PostgreSQL's worker.c, get_flush_position).
- */
+   * Selects the enabled subscriptions: {@code datname}, {@code subname} and {@code remedy}. Their
+   * workers bypass the fence, and confirmed rows are never sent again (PostgreSQL's worker.c,
+   * get_flush_position).
+   */
   private static final String SUBSCRIPTIONS =
       """
       select d.datname, s.subname,
@@ -63,8 +70,10 @@ public final class WaitForNobody {
       """;
 
   /**
- * Also selects pglogical and spock subscriptions. From another database they are visible only through their worker names, which end with the database and subscription IDs (pglogical_worker.c, {@code pglogical_worker_register}).
- */
+   * Also selects pglogical and spock subscriptions. From another database they are visible only
+   * through their worker names, which end with the database and subscription IDs
+   * (pglogical_worker.c, {@code pglogical_worker_register}).
+   */
   public static final String EVERY_SUBSCRIPTION =
       SUBSCRIPTIONS
           + """
@@ -82,17 +91,21 @@ public final class WaitForNobody {
   private WaitForNobody() {}
 
   /**
- * Builds the value for a switchover.
- * @param stored the value in {@code postgresql.auto.conf}, or null; if it is a fence, its embedded settings are preserved
- */
+   * Builds the value for a switchover.
+   *
+   * @param stored the value in {@code postgresql.auto.conf}, or null; if it is a fence, its
+   *     embedded settings are preserved
+   */
   public static String insteadOf(@Nullable String stored, long term) {
     return insteadOf(stored, null, OptionalLong.of(term));
   }
 
   /**
- * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so that earlier releases can remove it.
- * @param commit the previous {@code synchronous_commit}, if that is replaced too
- */
+   * Builds the value for a switchover, or for a fence if there is no term. A fence uses term 0, so
+   * that earlier releases can remove it.
+   *
+   * @param commit the previous {@code synchronous_commit}, if that is replaced too
+   */
   public static String insteadOf(
       @Nullable String stored, @Nullable String commit, OptionalLong term) {
     String before = stored == null ? "" : stored;
@@ -108,55 +121,44 @@ public final class WaitForNobody {
     return "\"" + name.replace("\"", "\"\"") + "\"";
   }
 
-  /**
- * Whether the value is a fencing value.
- */
+  /** Whether the value is a fencing value. */
   public static boolean isIn(String names) {
     return form(names).matches();
   }
 
-  /**
- * Whether the value belongs to the switchover of that term.
- */
+  /** Whether the value belongs to the switchover of that term. */
   public static boolean isOf(String names, long term) {
     OptionalLong its = termOf(names);
     return its.isPresent() && its.getAsLong() == term;
   }
 
-  /**
- * Whether the server is quiesced for a switchover.
- */
+  /** Whether the server is quiesced for a switchover. */
   static boolean quiesces(ServerState state) {
     return !state.inRecovery()
         && state.readOnly()
         && termOf(state.synchronousStandbyNames()).isPresent();
   }
 
-  /**
- * Whether the server is fenced or quiesced.
- */
+  /** Whether the server is fenced or quiesced. */
   public static boolean fences(ServerState state) {
     return !state.inRecovery() && state.readOnly() && isIn(state.synchronousStandbyNames());
   }
 
-  /**
- * Returns the switchover term in the value, if any.
- */
+  /** Returns the switchover term in the value, if any. */
   public static OptionalLong termOf(String names) {
     String term = part(names, 1);
     return term == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(term));
   }
 
-  /**
- * Returns the embedded previous value, or null.
- */
+  /** Returns the embedded previous value, or null. */
   public static @Nullable String replaced(String names) {
     return part(names, 3);
   }
 
   /**
- * Returns the value that applies after unfencing. A manually rejoined primary keeps its fence until it is promoted.
- */
+   * Returns the value that applies after unfencing. A manually rejoined primary keeps its fence
+   * until it is promoted.
+   */
   public static String liftedFrom(String names) {
     return isIn(names) ? Objects.requireNonNullElse(replaced(names), "") : names;
   }

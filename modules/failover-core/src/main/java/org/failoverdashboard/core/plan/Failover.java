@@ -18,28 +18,32 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes or resumes one failover: detaches the standbys, promotes the best one, verifies a write, publishes it and repoints the others. The former primary is fenced in parallel. {@link FailoverState} defines the sequence.
- * <p>Invariants: each change to a server follows an intent that was just recorded under the lease. Only a standby that was detached and read after the claim is promoted. A second node is promoted in the same term only if the first is dead, or was fenced while in recovery and holds nothing that the second lacks. After an intent to promote, a rollback requires evidence that the promotion did not and will not happen.
+ * Executes or resumes one failover: detaches the standbys, promotes the best one, verifies a write,
+ * publishes it and repoints the others. The former primary is fenced in parallel. {@link
+ * FailoverState} defines the sequence.
+ *
+ * <p>Invariants: each change to a server follows an intent that was just recorded under the lease.
+ * Only a standby that was detached and read after the claim is promoted. A second node is promoted
+ * in the same term only if the first is dead, or was fenced while in recovery and holds nothing
+ * that the second lacks. After an intent to promote, a rollback requires evidence that the
+ * promotion did not and will not happen.
  */
 public final class Failover {
-  /**
- * The rule ID for a failover that ends because another tool manages the cluster.
- */
+  /** The rule ID for a failover that ends because another tool manages the cluster. */
   public static final String MANAGED = "managed-elsewhere";
 
-  /**
- * The rule ID for a failover that ends because the former primary has returned.
- */
+  /** The rule ID for a failover that ends because the former primary has returned. */
   public static final String PRIMARY_BACK = "primary-back";
 
   /**
- * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
- */
+   * The promotion timeout while other candidates exist. A promotion normally takes milliseconds.
+   */
   private static final Duration SOON = Duration.ofSeconds(4);
 
   /**
- * A promotion requests about six files from the archive in sequence. Within this time, starting over with another slow candidate would not be faster.
- */
+   * A promotion requests about six files from the archive in sequence. Within this time, starting
+   * over with another slow candidate would not be faster.
+   */
   private static final Duration ALL_FILES = Duration.ofSeconds(12);
 
   private final Claim claim;
@@ -80,18 +84,17 @@ public final class Failover {
         new FailoverStandbys(claim, servers, ledger, together, mandate, report, patience);
   }
 
-  /**
- * Queries the upstream of each standby. This changes nothing and needs no claim.
- */
+  /** Queries the upstream of each standby. This changes nothing and needs no claim. */
   public static Together.Pending<Servers.Upstream> ask(
       Electorate electorate, Servers servers, Together together) {
     return together.begin(FailoverStandbys.cuttable(electorate).toList(), servers::upstream);
   }
 
   /**
- * Starts a newly claimed failover, unless another failover manager has appeared on the standbys.
- * @param upstreams queried while the claim was recorded
- */
+   * Starts a newly claimed failover, unless another failover manager has appeared on the standbys.
+   *
+   * @param upstreams queried while the claim was recorded
+   */
   public FailoverEnd begin(Together.Pending<Servers.Upstream> upstreams)
       throws InterruptedException {
     standbys.usePrefetched(upstreams);
@@ -107,9 +110,7 @@ public final class Failover {
         : leave(null, MANAGED, manager + " is running on the standbys and manages failover");
   }
 
-  /**
- * Loads the progress of a previous attempt.
- */
+  /** Loads the progress of a previous attempt. */
   void takeOver(Progress progress) {
     standbys.resumeFrom(progress);
     if (progress.fencing()) {
@@ -117,16 +118,16 @@ public final class Failover {
     }
   }
 
-  /**
- * Resumes from the recorded progress.
- */
+  /** Resumes from the recorded progress. */
   public FailoverEnd carryOn(Progress progress) throws InterruptedException {
     return carryOn(progress, true);
   }
 
   /**
- * Resumes without current proof that the primary is dead, because detached standbys cannot act as witnesses. Promotes only if the detach itself stops the primary's commits, and rolls back otherwise.
- */
+   * Resumes without current proof that the primary is dead, because detached standbys cannot act as
+   * witnesses. Promotes only if the detach itself stops the primary's commits, and rolls back
+   * otherwise.
+   */
   public FailoverEnd carryOnUnproved(Progress progress) throws InterruptedException {
     return carryOn(progress, false);
   }
@@ -144,9 +145,7 @@ public final class Failover {
     }
   }
 
-  /**
- * Rolls back a previous attempt that promoted no node.
- */
+  /** Rolls back a previous attempt that promoted no node. */
   public FailoverEnd giveUp(Progress progress, String rule, String reason)
       throws InterruptedException {
     takeOver(progress);
@@ -158,8 +157,9 @@ public final class Failover {
   }
 
   /**
- * Abandons a previous attempt because a node was promoted externally. The former primary stays fenced. Unavailable standbys are repointed later.
- */
+   * Abandons a previous attempt because a node was promoted externally. The former primary stays
+   * fenced. Unavailable standbys are repointed later.
+   */
   public FailoverEnd giveWay(Progress progress, String rule, String reason)
       throws InterruptedException {
     takeOver(progress);
@@ -172,8 +172,10 @@ public final class Failover {
   }
 
   /**
- * Keeps the candidate of a previous attempt a standby, because the former primary accepts writes again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
- */
+   * Keeps the candidate of a previous attempt a standby, because the former primary accepts writes
+   * again. A standby with a pending promotion does not stream (PostgreSQL's xlogrecovery.c, {@code
+   * WaitForWALToBecomeAvailable}), so it stays fenced until it streams.
+   */
   public FailoverEnd holdBack(Progress progress, Node chosen) throws InterruptedException {
     takeOver(progress);
     try {
@@ -183,16 +185,14 @@ public final class Failover {
       return new FailoverEnd.Suspended(
           chosen.name()
               + " may still have a pending promotion until it streams again. If it does"
-+ " not stream soon, check its log, and rebuild it if the required WAL is"
-+ " gone");
+              + " not stream soon, check its log, and rebuild it if the required WAL is"
+              + " gone");
     } catch (LedgerException lost) {
       return new FailoverEnd.Suspended(lost.reason());
     }
   }
 
-  /**
- * Unfences a former candidate that streams again, then rolls back.
- */
+  /** Unfences a former candidate that streams again, then rolls back. */
   public FailoverEnd giveUp(Progress progress, Node heldBack, String rule, String reason)
       throws InterruptedException {
     try {
@@ -204,14 +204,17 @@ public final class Failover {
   }
 
   /**
- * Abandons the failover without a rollback, because another manager has taken over.
- * @param cut a candidate with a possibly pending promotion, which is fenced first; null if there is none
- */
+   * Abandons the failover without a rollback, because another manager has taken over.
+   *
+   * @param cut a candidate with a possibly pending promotion, which is fenced first; null if there
+   *     is none
+   */
   public FailoverEnd leave(@Nullable Node cut, String rule, String reason)
       throws InterruptedException {
     try {
       if (cut != null && !isFenced(cut)) {
-        return new FailoverEnd.Suspended(cut.name() + " was selected for promotion and may have been promoted");
+        return new FailoverEnd.Suspended(
+            cut.name() + " was selected for promotion and may have been promoted");
       }
       return recordAbandoned(rule, reason);
     } catch (LedgerException lost) {
@@ -229,13 +232,13 @@ public final class Failover {
           new FailoverEnd.Suspended(
               refuse.reason()
                   + "; the promoted node is unavailable: restart it, or adopt another"
-+ " node as the primary");
+                  + " node as the primary");
       case Candidates.Choice.Promote promote
           when !proved && promote.loss().whyUnstopped().isPresent() ->
           abandon(
               "proof-lost",
               "there is no longer proof that the primary is dead; its standbys are"
-+ " reattached so that they can check it");
+                  + " reattached so that they can check it");
       case Candidates.Choice.Promote promote -> promote(promote.node(), promote.loss());
     };
   }
@@ -262,7 +265,8 @@ public final class Failover {
   private void tellFenced(Loss loss) {
     List<String> exempt = electorate().waited().waitingForNobody();
     if (!loss.isAtRisk() && exempt.isEmpty()) {
-      report.fenced("its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
+      report.fenced(
+          "its synchronous standbys are detached, so it cannot acknowledge synchronous commits");
       return;
     }
     String unheld =
@@ -272,18 +276,18 @@ public final class Failover {
     oldPrimary.proof().ifPresentOrElse(report::fenced, () -> report.notFenced(unheld));
   }
 
-  /**
- * Completes a recorded promotion. No other node may be promoted unless this one fails.
- */
+  /** Completes a recorded promotion. No other node may be promoted unless this one fails. */
   private FailoverEnd finishPromotionOf(Node chosen) throws LedgerException, InterruptedException {
     oldPrimary.tryToFence();
     return finish(chosen, null);
   }
 
   /**
- * Records the intent to promote, and completes the failover. This attempt cannot roll back afterwards.
- * @param loss null if a previous attempt assessed it
- */
+   * Records the intent to promote, and completes the failover. This attempt cannot roll back
+   * afterwards.
+   *
+   * @param loss null if a previous attempt assessed it
+   */
   FailoverEnd finish(Node chosen, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
     List<Node> others = standbys.followersOf(chosen);
@@ -329,17 +333,16 @@ public final class Failover {
     return new FailoverEnd.Completed(chosen);
   }
 
-  /**
- * Whether the former primary returned during or before this attempt.
- */
+  /** Whether the former primary returned during or before this attempt. */
   private boolean isOldPrimaryBack() {
     boolean wasDead = electorate().order() == null && !electorate().mayLive();
     return oldPrimary.cameBack() || (wasDead && oldPrimary.isFenced());
   }
 
   /**
- * Unfences the returned primary, because the candidate may be stuck indefinitely. The next attempt calls {@link #holdBack}.
- */
+   * Unfences the returned primary, because the candidate may be stuck indefinitely. The next
+   * attempt calls {@link #holdBack}.
+   */
   private FailoverEnd openOldPrimary(String late) throws LedgerException, InterruptedException {
     oldPrimary.leave();
     List<Node> fenced = oldPrimary.toLift();
@@ -350,8 +353,9 @@ public final class Failover {
   }
 
   /**
- * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise waits again. The others may have streamed missing WAL from it in the meantime.
- */
+   * Replaces a candidate that is stuck in recovery if another standby qualifies, and otherwise
+   * waits again. The others may have streamed missing WAL from it in the meantime.
+   */
   private FailoverEnd passOver(Node late, @Nullable Loss loss)
       throws LedgerException, InterruptedException {
     detachAll();
@@ -366,9 +370,12 @@ public final class Failover {
   }
 
   /**
- * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself qualifies only after {@link #ALL_FILES}.
- * @param late the stuck candidate's position; null if unknown, in which case it may have left recovery
- */
+   * A replacement must hold as much WAL, or all acknowledged commits. One that is delayed itself
+   * qualifies only after {@link #ALL_FILES}.
+   *
+   * @param late the stuck candidate's position; null if unknown, in which case it may have left
+   *     recovery
+   */
   private boolean mayReplace(Candidates.Choice.Promote next, @Nullable Reading late) {
     Reading reading = standbys.position(next.node());
     if (late == null || reading == null) {
@@ -380,9 +387,7 @@ public final class Failover {
     return free && (!next.loss().isAtRisk() || holdsAsMuch);
   }
 
-  /**
- * Fences the node, and returns whether the fence took effect before it left recovery.
- */
+  /** Fences the node, and returns whether the fence took effect before it left recovery. */
   private boolean isFenced(Node late) throws LedgerException, InterruptedException {
     mandate.intend(Map.of(Step.FENCE, List.of(late)));
     try {
@@ -423,17 +428,16 @@ public final class Failover {
     return node;
   }
 
-  /**
- * A switchover stays open, so that its quiesced primary is released when it returns.
- */
+  /** A switchover stays open, so that its quiesced primary is released when it returns. */
   private FailoverEnd abandon(String rule, String reason)
       throws LedgerException, InterruptedException {
     return claim.target() == null ? giveBack(rule, reason) : new FailoverEnd.Suspended(reason);
   }
 
   /**
- * Reattaches the standbys, unfences the former primary and ends the failover. If the primary is back, unavailable standbys are left to be repointed later.
- */
+   * Reattaches the standbys, unfences the former primary and ends the failover. If the primary is
+   * back, unavailable standbys are left to be repointed later.
+   */
   FailoverEnd giveBack(String rule, String reason) throws LedgerException, InterruptedException {
     state = state.after(Trigger.ROLL_BACK);
     oldPrimary.leave();
@@ -451,14 +455,13 @@ public final class Failover {
           reason + "; not every standby could be reattached" + standbys.errors(Step.RESTORE));
     }
     if (lifted < fenced.size()) {
-      return new FailoverEnd.Suspended("the former primary may be fenced and could not be unfenced");
+      return new FailoverEnd.Suspended(
+          "the former primary may be fenced and could not be unfenced");
     }
     return recordAbandoned(rule, reason);
   }
 
-  /**
- * Reattaches standbys without recording a new intent, while this instance is the leader.
- */
+  /** Reattaches standbys without recording a new intent, while this instance is the leader. */
   void restoreUnrecorded(Collection<Node> cut) throws InterruptedException {
     together.begin(cut, node -> leads() ? standbys.restore(node) : node).await();
   }
@@ -489,9 +492,7 @@ public final class Failover {
     return standbys;
   }
 
-  /**
- * Whether this instance is the leader.
- */
+  /** Whether this instance is the leader. */
   boolean leads() {
     return counsel.leading();
   }

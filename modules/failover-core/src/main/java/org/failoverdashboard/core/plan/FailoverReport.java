@@ -6,9 +6,7 @@ import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Receives the progress events of a failover. Methods must not block.
- */
+/** Receives the progress events of a failover. Methods must not block. */
 public interface FailoverReport {
   /** A step is about to be taken; its intent is recorded. */
   void intended(Step step, Collection<Node> nodes);
@@ -16,33 +14,25 @@ public interface FailoverReport {
   /** A step could not be taken. */
   void failed(Step step, Node node, String reason);
 
-  /**
- * The former primary provably cannot acknowledge further commits.
- */
+  /** The former primary provably cannot acknowledge further commits. */
   void fenced(String how);
 
-  /**
- * The fence is not proven, but the policy allows the failover to continue.
- */
+  /** The fence is not proven, but the policy allows the failover to continue. */
   void notFenced(String why);
 
   /**
- * @param loss null if a previous attempt assessed it
- */
+   * @param loss null if a previous attempt assessed it
+   */
   void promoted(Node node, Servers.Promoted promoted, @Nullable Loss loss);
 
   /** A real write was acknowledged. */
   void writable(Node node);
 
-  /**
- * A write is durable locally, but commits are waiting for a synchronous standby.
- */
+  /** A write is durable locally, but commits are waiting for a synchronous standby. */
   void awaitingStandby(Node node);
 
   void published(Node node);
 
-  /**
- * Reports which standbys stream from the new primary and which do not yet.
- */
+  /** Reports which standbys stream from the new primary and which do not yet. */
   void streamingAgain(Collection<Node> streaming, Collection<Node> missing);
 }

@@ -42,9 +42,7 @@ final class FailoverStandbys {
   private final Set<NodeId> mayBeCut = new HashSet<>();
   private final Map<NodeStep, String> errors = new ConcurrentHashMap<>();
 
-  /**
- * The system identifiers read during this attempt.
- */
+  /** The system identifiers read during this attempt. */
   private final Map<NodeId, String> databases = new ConcurrentHashMap<>();
 
   private final Map<NodeId, Reading> readings = new ConcurrentHashMap<>();
@@ -210,16 +208,15 @@ final class FailoverStandbys {
         .collect(Collectors.joining());
   }
 
-  /**
- * Returns the standbys that are not in maintenance.
- */
+  /** Returns the standbys that are not in maintenance. */
   static Stream<Node> cuttable(Electorate electorate) {
     return electorate.standbys().stream().filter(node -> !node.maintenance());
   }
 
   /**
- * Records the upstream of each reachable standby with the intent to detach it, and returns those standbys.
- */
+   * Records the upstream of each reachable standby with the intent to detach it, and returns those
+   * standbys.
+   */
   Collection<Node> intendCut() throws LedgerException, InterruptedException {
     List<Node> standbys = cuttable(electorate()).filter(node -> !gone.contains(node.id())).toList();
     Together.Pending<Servers.Upstream> answers =
@@ -247,8 +244,9 @@ final class FailoverStandbys {
   }
 
   /**
- * Recovers the upstream of a standby that is already detached, for example by a failover whose record was lost.
- */
+   * Recovers the upstream of a standby that is already detached, for example by a failover whose
+   * record was lost.
+   */
   private String upstreamBefore(Node standby) throws LedgerException {
     String before = ledger.lastUpstream(standby);
     return electorate()
@@ -259,9 +257,7 @@ final class FailoverStandbys {
         .orElse(before);
   }
 
-  /**
- * Whether the node's address now serves a different cluster.
- */
+  /** Whether the node's address now serves a different cluster. */
   private boolean isStranger(Node node) {
     String database = databases.get(node.id());
     return database != null && !electorate().mayBeCopied(database);
@@ -272,9 +268,7 @@ final class FailoverStandbys {
         .formatted(stranger.name(), electorate().oldPrimaryName());
   }
 
-  /**
- * Runs a step after verifying the system identifier, and remembers its error.
- */
+  /** Runs a step after verifying the system identifier, and remembers its error. */
   private <T> T take(Step step, Node node, Mandate.Effect<T> effect)
       throws ServerException, InterruptedException {
     try {
@@ -288,9 +282,7 @@ final class FailoverStandbys {
     }
   }
 
-  /**
- * Queries a standby that {@link #intendCut} skipped, and returns the reason.
- */
+  /** Queries a standby that {@link #intendCut} skipped, and returns the reason. */
   String whyNotCut(Node standby) {
     try {
       requireCopy(standby);
@@ -308,17 +300,13 @@ final class FailoverStandbys {
     return node;
   }
 
-  /**
- * Starts detaching the standbys, and stores their final positions.
- */
+  /** Starts detaching the standbys, and stores their final positions. */
   Together.Pending<Reading> beginCut(Collection<Node> standbys) {
     standbys.forEach(node -> mayBeCut.add(node.id()));
     return together.begin(standbys, node -> take(Step.CUT, node, () -> cut(node)));
   }
 
-  /**
- * Detaches one standby and returns its final position.
- */
+  /** Detaches one standby and returns its final position. */
   Reading cutNow(Node standby) throws ServerException, InterruptedException {
     mayBeCut.add(standby.id());
     return mandate.take(Step.CUT, standby, () -> cut(standby));
@@ -339,9 +327,7 @@ final class FailoverStandbys {
     return reading;
   }
 
-  /**
- * A standby that still streams from a failed candidate may confirm its commits.
- */
+  /** A standby that still streams from a failed candidate may confirm its commits. */
   private boolean streamsFrom(Reading standby, NodeId sender) {
     return electorate()
         .cluster()
@@ -356,9 +342,7 @@ final class FailoverStandbys {
         .toList();
   }
 
-  /**
- * Returns the number of standbys that were reattached.
- */
+  /** Returns the number of standbys that were reattached. */
   int restore(List<Node> cut) throws InterruptedException {
     return together
         .begin(cut, node -> take(Step.RESTORE, node, () -> restore(node)))
@@ -372,8 +356,9 @@ final class FailoverStandbys {
   }
 
   /**
- * Two promotions from one timeline produce the same timeline ID. A standby that followed the first would mix both histories, so it stays detached.
- */
+   * Two promotions from one timeline produce the same timeline ID. A standby that followed the
+   * first would mix both histories, so it stays detached.
+   */
   List<Node> followersOf(Node chosen) {
     boolean knowsTheGone = followersOfTheGone.contains(chosen.id());
     return electorate().standbys().stream()

@@ -7,7 +7,10 @@ import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
  * Verifies that the new primary accepts writes.
- * <p>If no synchronous standby can be available yet, as in a two-node cluster, the write is verified locally and the failover continues. The former primary can rejoin as that standby only after the new primary is published.
+ *
+ * <p>If no synchronous standby can be available yet, as in a two-node cluster, the write is
+ * verified locally and the failover continues. The former primary can rejoin as that standby only
+ * after the new primary is published.
  */
 final class FirstWrite {
   private final Claim claim;
@@ -34,9 +37,9 @@ final class FirstWrite {
   }
 
   /**
- * @param followers the standbys that are expected to stream soon
- * @throws ServerException if even a local write fails
- */
+   * @param followers the standbys that are expected to stream soon
+   * @throws ServerException if even a local write fails
+   */
   void prove(Node primary, Collection<Node> followers)
       throws ServerException, LedgerException, InterruptedException {
     if (acknowledged(primary, followers)) {
@@ -53,9 +56,7 @@ final class FirstWrite {
     }
   }
 
-  /**
- * Repeats the check after the standbys stream, and returns whether commits are acknowledged.
- */
+  /** Repeats the check after the standbys stream, and returns whether commits are acknowledged. */
   boolean proveAgain(Node primary, Collection<Node> streaming)
       throws LedgerException, InterruptedException {
     if (awaitsStandby && acknowledged(primary, streaming)) {

@@ -7,13 +7,9 @@ public final class LedgerException extends Exception {
   private static final long serialVersionUID = 1;
 
   public enum Kind {
-    /**
- * Another instance holds the lease or has ended the failover.
- */
+    /** Another instance holds the lease or has ended the failover. */
     NOT_LEADING,
-    /**
- * The control database is unavailable.
- */
+    /** The control database is unavailable. */
     UNAVAILABLE
   }
 
@@ -36,9 +32,7 @@ public final class LedgerException extends Exception {
     return kind;
   }
 
-  /**
- * Returns the message for users.
- */
+  /** Returns the message for users. */
   public String reason() {
     return reason;
   }

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes each step of a failover by recording its intent under the lease.
- * <p>Invariant: a step runs only while its intent is recent. An instance that was suspended records it again, which fails if it has lost the lease.
+ *
+ * <p>Invariant: a step runs only while its intent is recent. An instance that was suspended records
+ * it again, which fails if it has lost the lease.
  */
 final class Mandate {
   private static final int ATTEMPTS = 3;
@@ -39,9 +41,7 @@ final class Mandate {
   private final Duration fresh;
   private final Map<Intent, Long> intended = new ConcurrentHashMap<>();
 
-  /**
- * The error of the last write; null if it succeeded.
- */
+  /** The error of the last write; null if it succeeded. */
   private volatile @Nullable LedgerException refusal;
 
   Mandate(Claim claim, Ledger ledger, FailoverReport report, Time time, Duration fresh) {
@@ -64,17 +64,16 @@ final class Mandate {
   }
 
   /**
- * Also records the rollback steps, in case later writes fail. They are reported only when they run.
- */
+   * Also records the rollback steps, in case later writes fail. They are reported only when they
+   * run.
+   */
   void intend(Map<Step, List<Node>> steps, Map<Step, List<Node>> wayBack) throws LedgerException {
     Map<Step, List<Node>> all = new EnumMap<>(wayBack);
     all.putAll(steps);
     intend(steps, () -> ledger.intend(claim, all));
   }
 
-  /**
- * Records an intent with a custom write instead of {@link Ledger#intend}.
- */
+  /** Records an intent with a custom write instead of {@link Ledger#intend}. */
   void intend(Map<Step, List<Node>> steps, Recording recording) throws LedgerException {
     record(steps, recording);
     steps.forEach(report::intended);
@@ -90,7 +89,8 @@ final class Mandate {
         return;
       }
     }
-    throw new LedgerException(UNAVAILABLE, "the control database responds too slowly to continue safely");
+    throw new LedgerException(
+        UNAVAILABLE, "the control database responds too slowly to continue safely");
   }
 
   private void tryTo(Recording recording) throws LedgerException {
@@ -103,9 +103,7 @@ final class Mandate {
     }
   }
 
-  /**
- * Rethrows the last write error, which avoids a second timeout.
- */
+  /** Rethrows the last write error, which avoids a second timeout. */
   void requireLastRecord() throws LedgerException {
     LedgerException refused = refusal;
     if (refused != null) {
@@ -142,9 +140,7 @@ final class Mandate {
     }
   }
 
-  /**
- * Records the intent again, to confirm that this instance still holds the lease.
- */
+  /** Records the intent again, to confirm that this instance still holds the lease. */
   void confirm(Step step, Node node) throws LedgerException {
     Map<Step, List<Node>> again = Map.of(step, List.of(node));
     record(again, () -> ledger.intend(claim, again));

@@ -14,20 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fences the former primary in the background as soon as it responds.
- * <p>Invariant: the failover never waits for it. A rollback removes any fence that may have been applied.
+ *
+ * <p>Invariant: the failover never waits for it. A rollback removes any fence that may have been
+ * applied.
  */
 final class OldPrimary {
-  /**
- * The retry interval, which limits how long a returning primary serves clients.
- */
+  /** The retry interval, which limits how long a returning primary serves clients. */
   private static final Duration BETWEEN = Duration.ofMillis(250);
 
   /** Empty when it must not be acted on. */
   private final Optional<Node> node;
 
-  /**
- * False if some roles or databases commit without waiting for a standby.
- */
+  /** False if some roles or databases commit without waiting for a standby. */
   private final boolean holdsAll;
 
   private final Servers servers;
@@ -60,18 +58,14 @@ final class OldPrimary {
     mayBeFenced.set(true);
   }
 
-  /**
- * Makes one attempt, in parallel with the detach.
- */
+  /** Makes one attempt, in parallel with the detach. */
   void tryToFence() {
     if (attempt == null) {
       attempt = together.begin(nodes(), this::fence);
     }
   }
 
-  /**
- * Keeps trying to fence it for at most this long.
- */
+  /** Keeps trying to fence it for at most this long. */
   void watchFor(Duration atMost) {
     until = time.nanoTime() + atMost.toNanos();
     if (!fenced.get() && !watched.getAndSet(true)) {
@@ -122,30 +116,22 @@ final class OldPrimary {
     return fenced.get();
   }
 
-  /**
- * Whether fencing was attempted, which a switchover never does.
- */
+  /** Whether fencing was attempted, which a switchover never does. */
   boolean isTried() {
     return attempt != null;
   }
 
-  /**
- * Whether it was unavailable at first and fenced after it returned.
- */
+  /** Whether it was unavailable at first and fenced after it returned. */
   boolean cameBack() {
     return cameBack.get();
   }
 
-  /**
- * Returns the evidence that it cannot acknowledge commits, if any.
- */
+  /** Returns the evidence that it cannot acknowledge commits, if any. */
   Optional<String> proof() {
     return Optional.ofNullable(proof.get());
   }
 
-  /**
- * Cancels the background tasks and waits for them.
- */
+  /** Cancels the background tasks and waits for them. */
   void leave() throws InterruptedException {
     enough.set(true);
     if (watch != null) {
@@ -156,9 +142,7 @@ final class OldPrimary {
     }
   }
 
-  /**
- * Returns the nodes to unfence in a rollback.
- */
+  /** Returns the nodes to unfence in a rollback. */
   List<Node> toLift() {
     return mayBeFenced.get() ? List.copyOf(nodes()) : List.of();
   }

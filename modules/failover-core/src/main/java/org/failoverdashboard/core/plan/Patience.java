@@ -4,7 +4,9 @@ import java.time.Duration;
 
 /**
  * The timeouts of the failover steps.
- * @param intent the age after which an intent is recorded again, because a suspended instance may have lost the lease
+ *
+ * @param intent the age after which an intent is recorded again, because a suspended instance may
+ *     have lost the lease
  */
 public record Patience(
     Duration intent, Duration cut, Duration promote, Duration prove, Duration follow) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The recorded progress of an unfinished failover.
+ *
  * @param promoting the last node whose promotion was intended; null if none
  * @param fencing whether the former primary may have been fenced
  * @param upstreams the original upstream of each detached standby
@@ -26,8 +27,8 @@ public record Progress(
   }
 
   /**
- * Returns a copy without the intent to promote, for a promotion that provably will not happen.
- */
+   * Returns a copy without the intent to promote, for a promotion that provably will not happen.
+   */
   public Progress undone() {
     return new Progress(null, fencing, upstreams);
   }

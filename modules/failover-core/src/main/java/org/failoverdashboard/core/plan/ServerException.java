@@ -1,8 +1,6 @@
 package org.failoverdashboard.core.plan;
 
-/**
- * Thrown when an operation on a PostgreSQL node fails.
- */
+/** Thrown when an operation on a PostgreSQL node fails. */
 public sealed class ServerException extends Exception permits RecoveryException {
   private static final long serialVersionUID = 1;
 
@@ -10,8 +8,8 @@ public sealed class ServerException extends Exception permits RecoveryException 
   private final String reason;
 
   /**
- * @param gone true only if the node is proven to be down
- */
+   * @param gone true only if the node is proven to be down
+   */
   public ServerException(boolean gone, String message) {
     super(message);
     this.gone = gone;
@@ -28,9 +26,7 @@ public sealed class ServerException extends Exception permits RecoveryException 
     return gone;
   }
 
-  /**
- * Returns the message for users.
- */
+  /** Returns the message for users. */
   public String reason() {
     return reason;
   }

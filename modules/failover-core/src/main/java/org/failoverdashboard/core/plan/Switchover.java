@@ -16,21 +16,25 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one switchover: quiesces the primary, waits for the target to catch up, and promotes it. Queries and records come first where possible, to shorten the write outage.
- * <p>The invariants of {@link Failover} apply. The target must hold all WAL up to a position read after the primary was quiesced, and no follower may hold more. A failure before the intent to promote rolls everything back. The primary is never released after that intent, so two nodes never accept writes.
+ * Executes one switchover: quiesces the primary, waits for the target to catch up, and promotes it.
+ * Queries and records come first where possible, to shorten the write outage.
+ *
+ * <p>The invariants of {@link Failover} apply. The target must hold all WAL up to a position read
+ * after the primary was quiesced, and no follower may hold more. A failure before the intent to
+ * promote rolls everything back. The primary is never released after that intent, so two nodes
+ * never accept writes.
  */
 public final class Switchover {
   private static final Duration QUIESCE = Duration.ofSeconds(3);
   private static final Duration CATCH_UP = Duration.ofSeconds(5);
 
-  /**
- * Longer than a fetch from the WAL archive may take (docs/inventory.md).
- */
+  /** Longer than a fetch from the WAL archive may take (docs/inventory.md). */
   private static final Duration HELD_UP = Duration.ofSeconds(3);
 
   /**
- * How often the control database is checked during a wait. An outage must be detected while this instance can still release the primary ({@link Ledger#ANSWER}).
- */
+   * How often the control database is checked during a wait. An outage must be detected while this
+   * instance can still release the primary ({@link Ledger#ANSWER}).
+   */
   private static final Duration BETWEEN_RECORDS = Duration.ofMillis(500);
 
   private final Claim claim;
@@ -44,9 +48,9 @@ public final class Switchover {
   private boolean released;
 
   /**
- * @param failover executes the shared steps under the same claim
- * @param target a standby of the claim's cluster
- */
+   * @param failover executes the shared steps under the same claim
+   * @param target a standby of the claim's cluster
+   */
   public Switchover(
       Claim claim,
       Node target,
@@ -63,9 +67,7 @@ public final class Switchover {
     this.time = time;
   }
 
-  /**
- * Runs the switchover, and rolls it back on failure.
- */
+  /** Runs the switchover, and rolls it back on failure. */
   public FailoverEnd begin() throws InterruptedException {
     List<Node> standbys = List.of();
     try {
@@ -85,9 +87,11 @@ public final class Switchover {
   }
 
   /**
- * Completes an interrupted switchover if its promotion was recorded, and otherwise rolls it back, because the request is outdated.
- * @param undoing the reason for a rollback in progress; otherwise null
- */
+   * Completes an interrupted switchover if its promotion was recorded, and otherwise rolls it back,
+   * because the request is outdated.
+   *
+   * @param undoing the reason for a rollback in progress; otherwise null
+   */
   public FailoverEnd carryOn(Progress progress, @Nullable String undoing)
       throws InterruptedException {
     if (progress.promoting() != null) {
@@ -105,8 +109,9 @@ public final class Switchover {
   }
 
   /**
- * Releases the primary while the control database is unavailable. If the promotion may have been recorded, the target is reattached first, so that {@link Servers#promote} refuses it.
- */
+   * Releases the primary while the control database is unavailable. If the promotion may have been
+   * recorded, the target is reattached first, so that {@link Servers#promote} refuses it.
+   */
   private FailoverEnd releaseUnrecorded(List<Node> standbys, String reason)
       throws InterruptedException {
     FailoverEnd suspended = new FailoverEnd.Suspended(reason, reason);
@@ -134,9 +139,7 @@ public final class Switchover {
     }
   }
 
-  /**
- * Detaches the other standbys in parallel with quiescing the primary.
- */
+  /** Detaches the other standbys in parallel with quiescing the primary. */
   private FailoverEnd quiesceAndPromote(Collection<Node> standbys)
       throws LedgerException, InterruptedException {
     if (!standbys.contains(target)) {
@@ -157,8 +160,9 @@ public final class Switchover {
   }
 
   /**
- * A quiesced primary still writes WAL. Its position is read again after the detach, so that no other standby can be ahead of the target.
- */
+   * A quiesced primary still writes WAL. Its position is read again after the detach, so that no
+   * other standby can be ahead of the target.
+   */
   private FailoverEnd readAgainAndPromote(Collection<Reading> others)
       throws LedgerException, InterruptedException {
     Lsn end;
@@ -171,9 +175,7 @@ public final class Switchover {
     return catchUpAndPromote(end);
   }
 
-  /**
- * A standby with blocked replay keeps receiving until the primary ends the connection.
- */
+  /** A standby with blocked replay keeps receiving until the primary ends the connection. */
   private void endReceiversLeft(Collection<Reading> cut) throws InterruptedException {
     List<String> left =
         cut.stream()
@@ -215,9 +217,7 @@ public final class Switchover {
     }
   }
 
-  /**
- * Includes the time for recording intents, which also delays clients.
- */
+  /** Includes the time for recording intents, which also delays clients. */
   private Duration waited(long begun, int slices) {
     Duration passed = Duration.ofNanos(time.nanoTime() - begun);
     Duration asked = BETWEEN_RECORDS.multipliedBy(slices);
@@ -245,14 +245,11 @@ public final class Switchover {
       return undo(
           "target-held-up", target.name() + " would not accept writes soon: " + held.heldUpBy());
     }
-    report.fenced(
-        primary.name() + " is read-only and no longer acknowledges commits");
+    report.fenced(primary.name() + " is read-only and no longer acknowledges commits");
     return failover.finish(target, loss());
   }
 
-  /**
- * Some delays, such as a slow archive, become visible only after the detach.
- */
+  /** Some delays, such as a slow archive, become visible only after the detach. */
   private Reading cutTarget() throws ServerException, LedgerException, InterruptedException {
     Reading held = failover.standbys().cutNow(target);
     long begun = time.nanoTime();
@@ -265,17 +262,13 @@ public final class Switchover {
     return held;
   }
 
-  /**
- * Sessions with asynchronous commits can bypass the fence by turning read-only mode off.
- */
+  /** Sessions with asynchronous commits can bypass the fence by turning read-only mode off. */
   private Loss loss() {
     List<String> exempt = electorate().waited().exempt();
     return exempt.isEmpty() ? new Loss.None() : new Loss.Unwaited(0, exempt);
   }
 
-  /**
- * Returns why the target may lack acknowledged commits, or null.
- */
+  /** Returns why the target may lack acknowledged commits, or null. */
   private @Nullable String lacking(Reading reading, Lsn end) {
     if (reading.receivesFrom() != null) {
       return "still receives WAL from %s after it was detached".formatted(reading.receivesFrom());
@@ -291,8 +284,9 @@ public final class Switchover {
   }
 
   /**
- * Rolls back. The rollback intent was recorded in advance, so the leader releases the primary at once. If the primary has died, the switchover stays open and later continues as a failover.
- */
+   * Rolls back. The rollback intent was recorded in advance, so the leader releases the primary at
+   * once. If the primary has died, the switchover stays open and later continues as a failover.
+   */
   private FailoverEnd undo(String rule, String reason)
       throws LedgerException, InterruptedException {
     try {

@@ -4,30 +4,20 @@ import java.util.Collection;
 import java.util.Map;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Runs a task on several nodes in parallel.
- */
+/** Runs a task on several nodes in parallel. */
 public interface Together {
-  /**
- * The work for one node.
- */
+  /** The work for one node. */
   @FunctionalInterface
   interface Task<T> {
     T with(Node node) throws ServerException, InterruptedException;
   }
 
-  /**
- * A group of running tasks.
- */
+  /** A group of running tasks. */
   interface Pending<T> {
-    /**
- * Waits for all tasks, and returns the results of the successful ones.
- */
+    /** Waits for all tasks, and returns the results of the successful ones. */
     Map<Node, T> await() throws InterruptedException;
 
-    /**
- * Cancels the remaining tasks and waits for them to stop.
- */
+    /** Cancels the remaining tasks and waits for them to stop. */
     void cancel() throws InterruptedException;
   }
 

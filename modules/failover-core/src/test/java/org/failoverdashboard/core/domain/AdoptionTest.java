@@ -85,8 +85,7 @@ class AdoptionTest {
 
   @ParameterizedTest(name = "{0}: {2}")
   @MethodSource("fenced")
-  void adoptsFencedNodeUnlessReplaced(
-      String where, TestCluster cluster, Outcome outcome) {
+  void adoptsFencedNodeUnlessReplaced(String where, TestCluster cluster, Outcome outcome) {
     assertThat(adopt("alpha", cluster).outcome()).isEqualTo(outcome);
   }
 
@@ -98,8 +97,7 @@ class AdoptionTest {
         Arguments.of(twoWrite(1500).refuses("alpha"), "alpha has to stay stopped: " + alone),
         Arguments.of(twoWrite(1500).readOnly("alpha", 1500, 1), alone),
         Arguments.of(
-            twoWrite(1000).readOnly("alpha", 1000, 1),
-            "no known data of alpha is missing"),
+            twoWrite(1000).readOnly("alpha", 1000, 1), "no known data of alpha is missing"),
         Arguments.of(
             TestCluster.dead().writes("beta", 2000, 2).history("beta", 2, PROMOTED), unknown),
         Arguments.of(TestCluster.dead().writes("beta", 2000, 2).history("alpha", 1, ""), unknown));

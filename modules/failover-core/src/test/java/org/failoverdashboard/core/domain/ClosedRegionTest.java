@@ -26,7 +26,8 @@ class ClosedRegionTest {
     assertThat(lost.candidates())
         .extracting(Candidate::blockedBy)
         .containsExactly(
-            null, "stands in region-beta, which is closed: name it, or bring the region home");
+            null,
+            "is in region-beta, which is closed: select it as the target, or fail back to the region");
   }
 
   /** It may be the only standby left. */

@@ -107,7 +107,7 @@ final class CompetingHistoriesTest {
     assertThat(decision.rule()).isEqualTo("ordered");
     assertThat(decision.first().orElseThrow().node().name()).isEqualTo("gamma");
     assertThat(decision.reason())
-        .contains("an unknown amount of data is at risk: the primary was never seen");
+        .contains("an unknown amount of data is at risk: the primary was never reached");
   }
 
   @Test

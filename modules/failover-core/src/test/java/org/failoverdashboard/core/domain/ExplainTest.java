@@ -156,7 +156,7 @@ class ExplainTest {
     assertThat(decision.candidates())
         .filteredOn(it -> !it.eligible())
         .extracting(Candidate::blockedBy)
-        .containsExactly("does not answer as a standby of this cluster");
+        .containsExactly("is not available as a standby of this cluster");
   }
 
   @Test

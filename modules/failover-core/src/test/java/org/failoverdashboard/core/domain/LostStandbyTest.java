@@ -245,9 +245,11 @@ class LostStandbyTest {
             failedOver().receivesNothing("gamma", 1001), List.of(), "diverges from that of beta"),
         // It has received the page in which the new timeline begins, and replayed up to there.
         Arguments.of(failedOver().cut("gamma", 8192, 1000), List.of(), ""),
-        Arguments.of(failedOver().cut("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
+        Arguments.of(
+            failedOver().cut("gamma", 8192, 1001), List.of(), "diverges from that of beta"),
         // Its replay is late: what it has received tells.
-        Arguments.of(failedOver().cut("gamma", 81920, 900), List.of(), "diverges from that of beta"),
+        Arguments.of(
+            failedOver().cut("gamma", 81920, 900), List.of(), "diverges from that of beta"),
         Arguments.of(failedOver().receivesNothing("gamma", 900, 3), List.of(), "beta never was on"),
         Arguments.of(
             failedOver().receivesNothing("gamma", 1500, 2).history("gamma", 2, PROMOTED),
@@ -324,8 +326,7 @@ class LostStandbyTest {
 
   @ParameterizedTest(name = "where {0}: {2}")
   @MethodSource("whoElseHoldsIt")
-  void allowsRebuildOnlyWithoutLosingCommits(
-      String where, TestCluster cluster, boolean spare) {
+  void allowsRebuildOnlyWithoutLosingCommits(String where, TestCluster cluster, boolean spare) {
     LostStandby gamma =
         LostStandby.in(cluster.observations()).stream()
             .filter(lost -> lost.node().name().equals("gamma"))

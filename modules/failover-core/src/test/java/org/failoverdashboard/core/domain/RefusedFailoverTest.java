@@ -25,7 +25,8 @@ class RefusedFailoverTest {
     Decision decision =
         TestCluster.dead().replaysItsOwn("beta", 1000, 1).snapshot().ifPrimaryDied().decide();
 
-    assertThat(decision.candidates().getLast().blockedBy()).startsWith("still replays its own WAL");
+    assertThat(decision.candidates().getLast().blockedBy())
+        .startsWith("is still replaying its local WAL");
   }
 
   @Test

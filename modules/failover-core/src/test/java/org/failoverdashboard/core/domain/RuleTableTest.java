@@ -254,9 +254,9 @@ final class RuleTableTest {
   void reasonGivesDivergencePointAndRemedy() {
     assertThat(promotedTooEarly().snapshot().decide().reason())
         .contains(
-            "beta takes writes, and its history parts from alpha's on timeline 1 at 0/00000384,"
+            "beta accepts writes, and its history diverges from alpha's on timeline 1 at 0/00000384,"
                 + " last seen at 0/000003E8",
-            "an order to adopt names the primary");
+            "adopt the node");
   }
 
   @Test

@@ -218,7 +218,8 @@ class SuccessionTest {
 
     assertThat(name(refuses, Kind.PRIMARY_DEAD)).isEqualTo("nobody");
     assertThat(name(refuses, Kind.PRIMARY_SUSPECTED)).isEqualTo("nobody");
-    assertThat(Succession.whyNobody(refuses)).contains("beta accepts writes on timeline 2", "alpha");
+    assertThat(Succession.whyNobody(refuses))
+        .contains("beta accepts writes on timeline 2", "alpha");
 
     assertThat(name(TestCluster.dead().writes("beta", 1100, 2).observations(), Kind.PRIMARY_DEAD))
         .as("promoted by hand after alpha's death")

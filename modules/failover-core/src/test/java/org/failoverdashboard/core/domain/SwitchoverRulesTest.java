@@ -107,7 +107,7 @@ class SwitchoverRulesTest {
             TestCluster.healthy().streams("beta", 1000, 1, "gamma")),
         Arguments.of(
             "would be slow to promote", TestCluster.healthy().streamsDelayed("beta", 1000)),
-        Arguments.of("does not answer", TestCluster.healthy().refuses("beta")),
+        Arguments.of("is not available", TestCluster.healthy().refuses("beta")),
         Arguments.of("replay paused", TestCluster.healthy().replayPaused("beta", 1000)),
         Arguments.of("is on timeline 2", TestCluster.healthy().receivesNothing("beta", 1000, 2)),
         Arguments.of(

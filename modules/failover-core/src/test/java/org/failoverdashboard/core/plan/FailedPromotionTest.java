@@ -44,7 +44,7 @@ final class FailedPromotionTest extends DeadPrimary {
             FailoverEnd.Suspended.class,
             waits ->
                 assertThat(waits.reason())
-                    .startsWith("beta refuses connections; should beta be gone, "));
+                    .startsWith("beta refuses connections; beta may have been promoted"));
 
     assertThat(world.promotions).isEmpty();
     assertThat(world.published).isNull();
@@ -211,7 +211,8 @@ final class FailedPromotionTest extends DeadPrimary {
     world.afterIntent = () -> world.server("alpha").down = false;
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
+        .isEqualTo(
+            new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.log).containsSubsequence("fence alpha", "fence beta", "lift alpha");
     assertThat(world.server("alpha").fenced).isFalse();
@@ -221,8 +222,7 @@ final class FailedPromotionTest extends DeadPrimary {
   /** Whoever ordered it away from a primary that answers does not get that one back. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void unfencesReturnedPrimaryInResumedFailover(boolean ordered)
-      throws InterruptedException {
+  void unfencesReturnedPrimaryInResumedFailover(boolean ordered) throws InterruptedException {
     world.server("beta").heldUp = true;
     world.server("beta").upstream = "";
     world.server("alpha").down = false;
@@ -296,13 +296,13 @@ final class FailedPromotionTest extends DeadPrimary {
 
   /** The order was given while it was away: it is not meant to leave the cluster without any. */
   @Test
-  void unfencesReturnedPrimaryInManualFailover()
-      throws InterruptedException {
+  void unfencesReturnedPrimaryInManualFailover() throws InterruptedException {
     cluster.ordered();
     alphaReturnsWhileBetaIsHeldUp();
 
     assertThat(failover().carryOn(Progress.NONE))
-        .isEqualTo(new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
+        .isEqualTo(
+            new FailoverEnd.Suspended("it is held up; alpha has returned and remains the primary"));
 
     assertThat(world.server("alpha").fenced).isFalse();
   }

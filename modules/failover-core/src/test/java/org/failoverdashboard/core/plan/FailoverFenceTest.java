@@ -88,8 +88,7 @@ final class FailoverFenceTest extends DeadPrimary {
 
   /** Whether it did is not known: it refused connections when it was asked. */
   @Test
-  void repeatsFenceOfPreviousLeaderWhenPrimaryReturns()
-      throws InterruptedException {
+  void repeatsFenceOfPreviousLeaderWhenPrimaryReturns() throws InterruptedException {
     cluster.synchronous("").maxLossBytes(1);
     world.intents.add("FENCE alpha");
     world.afterIntent = () -> world.server("alpha").down = false;
@@ -109,7 +108,8 @@ final class FailoverFenceTest extends DeadPrimary {
 
     assertThat(failover().carryOn(Progress.NONE))
         .isEqualTo(
-            new FailoverEnd.Suspended("the former primary may be fenced and could not be unfenced"));
+            new FailoverEnd.Suspended(
+                "the former primary may be fenced and could not be unfenced"));
     assertThat(world.log).contains("record [RESTORE, LIFT]");
   }
 
@@ -121,7 +121,9 @@ final class FailoverFenceTest extends DeadPrimary {
     Progress begun = world.progress(claim(cluster));
 
     assertThat(failover().giveUp(begun, "proof-lost", "test reason"))
-        .isEqualTo(new FailoverEnd.Suspended("test reason; not every standby could be reattached; failed on standby gamma refuses connections"));
+        .isEqualTo(
+            new FailoverEnd.Suspended(
+                "test reason; not every standby could be reattached; failed on standby gamma refuses connections"));
     assertThat(failover().giveUp(begun, Failover.PRIMARY_BACK, "it is back"))
         .isInstanceOf(FailoverEnd.Abandoned.class);
   }
@@ -199,7 +201,7 @@ final class FailoverFenceTest extends DeadPrimary {
     assertThat(failover().carryOn(Progress.NONE)).isInstanceOf(FailoverEnd.Completed.class);
 
     assertThat(world.log)
-        .contains("not fenced: commits wait for no standby")
+        .contains("not fenced: replication is asynchronous")
         .noneMatch(said -> said.startsWith("fenced"));
   }
 
@@ -217,8 +219,7 @@ final class FailoverFenceTest extends DeadPrimary {
   }
 
   @Test
-  void rollbackRemovesFenceOfPreviousLeader()
-      throws InterruptedException {
+  void rollbackRemovesFenceOfPreviousLeader() throws InterruptedException {
     world.intents.add("FENCE alpha");
 
     FailoverEnd end =

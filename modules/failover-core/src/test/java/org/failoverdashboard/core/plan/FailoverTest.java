@@ -29,8 +29,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void reportsNewTopologyToMonitoring()
-      throws InterruptedException {
+  void reportsNewTopologyToMonitoring() throws InterruptedException {
     failover().carryOn(Progress.NONE);
 
     assertThat(world.witnessed).containsExactlyInAnyOrder("leads beta", "gamma streams from beta");
@@ -154,8 +153,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void rollbackSkipsNodeWhoseSystemIdentifierChanged()
-      throws InterruptedException {
+  void rollbackSkipsNodeWhoseSystemIdentifierChanged() throws InterruptedException {
     beganWithBoth();
     world.server("gamma").database = "another";
     world.server("gamma").upstream = "host=elsewhere";
@@ -177,7 +175,9 @@ final class FailoverTest extends DeadPrimary {
     assertThat(failover().carryOn(world.progress(claim(cluster))))
         .isInstanceOfSatisfying(
             FailoverEnd.Suspended.class,
-            it -> assertThat(it.reason()).contains("beta has a different system identifier than alpha"));
+            it ->
+                assertThat(it.reason())
+                    .contains("beta has a different system identifier than alpha"));
     assertThat(world.promotions).isEmpty();
     assertThat(world.published).isNull();
   }
@@ -231,8 +231,7 @@ final class FailoverTest extends DeadPrimary {
   }
 
   @Test
-  void publishesPrimaryWhenFirstWriteTimesOut()
-      throws InterruptedException {
+  void publishesPrimaryWhenFirstWriteTimesOut() throws InterruptedException {
     world.standbysAcknowledge = false;
 
     FailoverEnd end = failover().carryOn(Progress.NONE);

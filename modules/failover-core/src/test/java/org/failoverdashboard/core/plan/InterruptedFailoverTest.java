@@ -73,8 +73,7 @@ final class InterruptedFailoverTest extends DeadPrimary {
 
   /** Its commits wait for alpha, which is dead: they would wait for ever. */
   @Test
-  void verifiesWriteLocallyWithoutSynchronousStandby()
-      throws InterruptedException {
+  void verifiesWriteLocallyWithoutSynchronousStandby() throws InterruptedException {
     cluster.synchronous("ANY 1 (alpha, beta)");
     world.standbysAcknowledge = false;
 

@@ -54,7 +54,9 @@ final class OvertakenFailoverTest extends DeadPrimary {
     world.server("beta").silent = true;
 
     assertThat(failover().leave(beta, Failover.MANAGED, "Patroni decides"))
-        .isEqualTo(new FailoverEnd.Suspended("beta was selected for promotion and may have been promoted"));
+        .isEqualTo(
+            new FailoverEnd.Suspended(
+                "beta was selected for promotion and may have been promoted"));
 
     assertThat(world.state).isEqualTo("RUNNING");
   }

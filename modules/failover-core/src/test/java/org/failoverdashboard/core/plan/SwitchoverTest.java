@@ -169,8 +169,7 @@ class SwitchoverTest {
   }
 
   @Test
-  void releasesPrimaryWhenTargetDiesDuringDetach()
-      throws InterruptedException {
+  void releasesPrimaryWhenTargetDiesDuringDetach() throws InterruptedException {
     world.onCall("cut beta", () -> world.server("beta").down = true);
 
     FailoverEnd end = switchover(world).begin();
@@ -299,8 +298,7 @@ class SwitchoverTest {
 
   /** This observer believes in its lease for a few seconds, and the target may take longer. */
   @Test
-  void detectsControlDatabaseOutageDuringCatchUp()
-      throws InterruptedException {
+  void detectsControlDatabaseOutageDuringCatchUp() throws InterruptedException {
     world.targetStuck = true;
     world.onCall("catch up beta", () -> world.databaseDown = true);
 

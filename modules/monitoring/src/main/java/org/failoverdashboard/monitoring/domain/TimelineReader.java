@@ -1,6 +1,5 @@
 package org.failoverdashboard.monitoring.domain;
 
-import org.failoverdashboard.regions.api.time.Backoff;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,23 +7,26 @@ import java.util.function.BiConsumer;
 import org.failoverdashboard.monitoring.api.observations.TimelineHistory;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
+import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a server's timeline history in the background when a probe finds a new timeline. Failed reads are retried with backoff.
- * <p>It requires a superuser, or {@code pg_read_server_files} with EXECUTE on {@code pg_read_file}. Otherwise histories and forks stay unknown.
+ * Reads a server's timeline history in the background when a probe finds a new timeline. Failed
+ * reads are retried with backoff.
+ *
+ * <p>It requires a superuser, or {@code pg_read_server_files} with EXECUTE on {@code pg_read_file}.
+ * Otherwise histories and forks stay unknown.
  */
 public final class TimelineReader {
-  /**
- * The source of timeline history files.
- */
+  /** The source of timeline history files. */
   @FunctionalInterface
   public interface Files {
     /**
- * Returns the history, or null without the privilege to read it.
- * @throws NodeException if it is temporarily unavailable
- */
+     * Returns the history, or null without the privilege to read it.
+     *
+     * @throws NodeException if it is temporarily unavailable
+     */
     @Nullable TimelineHistory read(Node node, int timeline)
         throws NodeException, InterruptedException;
   }
@@ -36,11 +38,12 @@ public final class TimelineReader {
   private static final int FIRST_TIMELINE = 1;
 
   /**
- * The last read for a node.
- * @param timeline the timeline that is known or being read; {@link #NONE} after a failure
- * @param failures the number of consecutive failures
- * @param notBeforeNanos the earliest time for a retry
- */
+   * The last read for a node.
+   *
+   * @param timeline the timeline that is known or being read; {@link #NONE} after a failure
+   * @param failures the number of consecutive failures
+   * @param notBeforeNanos the earliest time for a retry
+   */
   private record Asked(int timeline, int failures, long notBeforeNanos) {
     boolean answers(int wanted, long nowNanos) {
       return timeline == wanted || nowNanos - notBeforeNanos < 0;
@@ -61,9 +64,7 @@ public final class TimelineReader {
     this.time = time;
   }
 
-  /**
- * Returns immediately, and passes the history to the sink once it is read.
- */
+  /** Returns immediately, and passes the history to the sink once it is read. */
   public void seenOn(Node node, int timeline, BiConsumer<Node, TimelineHistory> sink) {
     long now = time.nanoTime();
     Asked before = asked.getOrDefault(node.id(), new Asked(NONE, 0, now));

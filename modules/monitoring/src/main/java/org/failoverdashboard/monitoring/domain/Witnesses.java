@@ -42,10 +42,15 @@ public final class Witnesses {
    */
   static List<NodeObservations> answering(ClusterObservations seen) {
     OptionalLong lostNanos = seen.primary().map(Witnesses::lastUsable).orElse(OptionalLong.empty());
-    List<NodeObservations> direct = seen.others().stream().filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
-        .filter(node -> lostNanos.isEmpty() || streamedUntil(node, lostNanos.getAsLong()))
-        .filter(node -> !hearsAnotherStandby(seen, node)).toList();
-    return direct.stream().allMatch(Witnesses::streams) ? direct : direct.stream().filter(node -> !hasStuckReceiver(seen, node)).toList();
+    List<NodeObservations> direct =
+        seen.others().stream()
+            .filter(node -> node.current().filter(ServerState::hasUpstream).isPresent())
+            .filter(node -> lostNanos.isEmpty() || streamedUntil(node, lostNanos.getAsLong()))
+            .filter(node -> !hearsAnotherStandby(seen, node))
+            .toList();
+    return direct.stream().allMatch(Witnesses::streams)
+        ? direct
+        : direct.stream().filter(node -> !hasStuckReceiver(seen, node)).toList();
   }
 
   /**
@@ -59,7 +64,10 @@ public final class Witnesses {
       return false;
     }
     boolean keepalivesRequested = !seen.cluster().paused() && !standby.node().maintenance();
-    Duration limit = keepalivesRequested && failedAs(primary, Meaning.DEAD_AT_ONCE) ? STUCK_AFTER_EXIT : STUCK_AFTER_TIMEOUT;
+    Duration limit =
+        keepalivesRequested && failedAs(primary, Meaning.DEAD_AT_ONCE)
+            ? STUCK_AFTER_EXIT
+            : STUCK_AFTER_TIMEOUT;
     long since = probe.atNanos() - limit.plus(seen.cluster().policy().silenceLimit()).toNanos();
     return since - primary.unusableSince().orElseThrow() >= 0 && !standby.heardSince(since);
   }

@@ -47,8 +47,9 @@ record HistoryFiles(NodeConnections connections) implements TimelineReader.Files
   }
 
   /**
- * Returns nothing if the file is missing or empty. A running server does not need it, so it may have been deleted.
- */
+   * Returns nothing if the file is missing or empty. A running server does not need it, so it may
+   * have been deleted.
+   */
   private static Optional<TimelineHistory> history(Connection connection, int timeline)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(READ)) {

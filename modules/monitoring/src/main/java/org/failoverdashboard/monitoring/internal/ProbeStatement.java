@@ -135,10 +135,15 @@ final class ProbeStatement {
     private String make(String statement) {
       return statement
           .replace(
-              READ_ONLY, from(readOnly, READ_ONLY, ServerSettings.READ_ONLY_IN_FILES, ServerSettings.FENCED))
+              READ_ONLY,
+              from(readOnly, READ_ONLY, ServerSettings.READ_ONLY_IN_FILES, ServerSettings.FENCED))
           .replace(
               COMMIT,
-              from(commit, COMMIT, ServerSettings.COMMIT_IN_FILES, "'" + ServerSettings.UNREAD + "'"));
+              from(
+                  commit,
+                  COMMIT,
+                  ServerSettings.COMMIT_IN_FILES,
+                  "'" + ServerSettings.UNREAD + "'"));
     }
 
     private static String from(String source, String session, String files, String nowhere) {

@@ -411,7 +411,8 @@ final class ProbeIT {
         Connection standby = connect(lab, 1);
         Statement holder = primary.createStatement();
         Statement locks = standby.createStatement()) {
-      String replayed = "select from pg_locks where mode = 'AccessExclusiveLock' having count(*) = 2";
+      String replayed =
+          "select from pg_locks where mode = 'AccessExclusiveLock' having count(*) = 2";
       locks.execute(replayed);
       probe.look(standby);
       primary.setAutoCommit(false);

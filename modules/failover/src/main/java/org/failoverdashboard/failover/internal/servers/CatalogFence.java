@@ -21,16 +21,15 @@ import org.jspecify.annotations.Nullable;
  * primary. Only a rejoin reverts these catalog changes.
  */
 final class CatalogFence {
-  /**
- * Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}.
- */
+  /** Selects command-line settings that bypass the fence and override {@code ALTER SYSTEM}. */
   static final String STARTED_OPEN =
       "select name from (%s) started where setting in ('off', 'local')"
           .formatted(ServerSettings.OF_COMMAND_LINE);
 
   /**
- * Selects statement timeouts, which would let a waiting {@code COMMIT PREPARED} return successfully (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
- */
+   * Selects statement timeouts, which would let a waiting {@code COMMIT PREPARED} return
+   * successfully (PostgreSQL's syncrep.c, {@code SyncRepWaitForLSN}).
+   */
   static final String TIMEOUTS =
       """
       select format('ALTER %s SET statement_timeout = 0 /* was %s */',
@@ -45,9 +44,7 @@ final class CatalogFence {
         and own ~ '^statement_timeout=[^0]'\
       """;
 
-  /**
- * Selects the statements that complete the fence.
- */
+  /** Selects the statements that complete the fence. */
   private static final String CHANGES =
       """
       select null, 'ALTER ' || owner || ' RESET ' || name from (%s) own where off
@@ -74,9 +71,11 @@ final class CatalogFence {
   }
 
   /**
- * Resets bypassing settings and disables subscriptions on a fenced server. The result lists the statements that failed.
- * @param ended the number of sessions already terminated
- */
+   * Resets bypassing settings and disables subscriptions on a fenced server. The result lists the
+   * statements that failed.
+   *
+   * @param ended the number of sessions already terminated
+   */
   Retired complete(Node node, int ended) throws ServerException {
     List<String> closed = new ArrayList<>();
     List<String> open = new ArrayList<>();
@@ -111,8 +110,9 @@ final class CatalogFence {
   }
 
   /**
- * Rechecks the fence first: the node may have become the primary while this instance was suspended.
- */
+   * Rechecks the fence first: the node may have become the primary while this instance was
+   * suspended.
+   */
   private static boolean changed(Connection connection, String change) throws SQLException {
     String names = Fence.settings(connection).names();
     if (names == null || !WaitForNobody.isIn(names)) {

@@ -11,8 +11,9 @@ final class CommitProbe {
   static final String NEXT = "pg_snapshot_xmax(pg_current_snapshot())::text::bigint";
 
   /**
- * Selects the transactions committed since {@link #NEXT} was {@code {next}}. One that waits for standbys still counts as in progress (PostgreSQL's xact.c, {@code CommitTransaction}).
- */
+   * Selects the transactions committed since {@link #NEXT} was {@code {next}}. One that waits for
+   * standbys still counts as in progress (PostgreSQL's xact.c, {@code CommitTransaction}).
+   */
   static final String COMMITTED =
       """
       select id from generate_series(greatest({next}, %s - 1000), %s - 1) id
@@ -20,9 +21,7 @@ final class CommitProbe {
       """
           .formatted(NEXT, NEXT);
 
-  /**
- * Enough for a commit to reach its wait on an idle server.
- */
+  /** Enough for a commit to reach its wait on an idle server. */
   static final Duration SHORTEST_WAIT = Duration.ofMillis(4);
 
   static final Duration LONGEST_WAIT = Duration.ofMillis(500);
@@ -40,32 +39,28 @@ final class CommitProbe {
   /** query_canceled. */
   private static final String CANCELLED = "57014";
 
-  /**
- * The result of a test commit.
- */
+  /** The result of a test commit. */
   enum Tried {
     /** It was not acknowledged. */
     HELD,
     ACKNOWLEDGED,
-    /**
- * It timed out before the commit.
- */
+    /** It timed out before the commit. */
     UNKNOWN
   }
 
   private CommitProbe() {}
 
-  /**
- * Returns the next timeout. A busy server needs longer to reach the commit.
- */
+  /** Returns the next timeout. A busy server needs longer to reach the commit. */
   static Duration longer(Duration wait) {
     return wait.compareTo(LONGEST_WAIT) < 0 ? wait.multipliedBy(2) : wait;
   }
 
   /**
- * Runs a test commit that ignores read-only mode. If the timeout cancels its wait for standbys, the server reports only a warning (PostgreSQL's syncrep.c, SyncRepWaitForLSN).
- * @param level its {@code synchronous_commit}
- */
+   * Runs a test commit that ignores read-only mode. If the timeout cancels its wait for standbys,
+   * the server reports only a warning (PostgreSQL's syncrep.c, SyncRepWaitForLSN).
+   *
+   * @param level its {@code synchronous_commit}
+   */
   static Tried tryCommit(Connection connection, String level, Duration atMost) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute("set statement_timeout = " + atMost.toMillis());

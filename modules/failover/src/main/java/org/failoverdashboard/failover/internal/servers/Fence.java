@@ -20,8 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fences and unfences a server through its configuration, so that it acknowledges no commits.
- * <p>Read-only mode gives clients an immediate error. However, sessions can turn it off, and it allows {@code COMMIT PREPARED} and, before version 16, large object writes (PostgreSQL's utility.c and be-fsstubs.c). Commits therefore also wait for a nonexistent synchronous standby, and existing sessions are terminated.
- * <p>{@link CatalogFence} removes role and database settings that bypass both measures. {@link FencedWriters} detects sessions that bypass them or write only to unlogged tables; only stopping the server prevents that. New connections stay allowed, because libpq would not try the next host after a rejection (fe-connect.c, {@code PQconnectPoll}).
+ *
+ * <p>Read-only mode gives clients an immediate error. However, sessions can turn it off, and it
+ * allows {@code COMMIT PREPARED} and, before version 16, large object writes (PostgreSQL's
+ * utility.c and be-fsstubs.c). Commits therefore also wait for a nonexistent synchronous standby,
+ * and existing sessions are terminated.
+ *
+ * <p>{@link CatalogFence} removes role and database settings that bypass both measures. {@link
+ * FencedWriters} detects sessions that bypass them or write only to unlogged tables; only stopping
+ * the server prevents that. New connections stay allowed, because libpq would not try the next host
+ * after a rejection (fe-connect.c, {@code PQconnectPoll}).
  */
 final class Fence {
   /** The levels at which a commit waits for standbys (PostgreSQL manual, 19.5.1). */
@@ -33,26 +41,24 @@ final class Fence {
   private static final String UNSET = "unset";
 
   /**
- * Matches client sessions other than ours. Sessions that are still authenticating are skipped: only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence before their first command.
- */
+   * Matches client sessions other than ours. Sessions that are still authenticating are skipped:
+   * only a superuser can terminate them (PostgreSQL's signalfuncs.c), and they load the fence
+   * before their first command.
+   */
   static final String CLIENTS =
       """
       backend_type = 'client backend' and pid <> pg_backend_pid() and usesysid is not null
         and not (usename = session_user and application_name = 'failover-dashboard')\
       """;
 
-  /**
- * Matches the apply workers of logical replication, pglogical and spock.
- */
+  /** Matches the apply workers of logical replication, pglogical and spock. */
   static final String APPLY_WORKERS =
       """
       (backend_type like 'logical replication%worker'
         or backend_type ~ '^(pglogical|spock) (apply|sync) ')\
       """;
 
-  /**
- * Only a superuser can terminate a superuser's session.
- */
+  /** Only a superuser can terminate a superuser's session. */
   static final String MAY_BE_ENDED =
       """
       (current_setting('is_superuser')::bool
@@ -64,13 +70,13 @@ final class Fence {
           .formatted(CLIENTS, APPLY_WORKERS, MAY_BE_ENDED);
 
   /**
- * Whether this session has reloaded the configuration since its transaction began. The postmaster reloads first (postmaster.c, {@code process_pm_reload_request}), and a failed reload does not update the time (guc.c, {@code ProcessConfigFileInternal}).
- */
+   * Whether this session has reloaded the configuration since its transaction began. The postmaster
+   * reloads first (postmaster.c, {@code process_pm_reload_request}), and a failed reload does not
+   * update the time (guc.c, {@code ProcessConfigFileInternal}).
+   */
   private static final String TAKEN_UP = "pg_conf_load_time() > now()";
 
-  /**
- * Waits for up to a second in total. A reload usually takes 1 to 2 ms.
- */
+  /** Waits for up to a second in total. A reload usually takes 1 to 2 ms. */
   private static final List<String> AWAIT_TAKEN_UP =
       Stream.of(1, 1, 1, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512)
           .map(pause -> "select pg_sleep(0.001 * %d) where not %s".formatted(pause, TAKEN_UP))
@@ -92,9 +98,7 @@ final class Fence {
           .replace("{why}", WHY)
           .replace("{mistake}", SettingsFiles.HOLDS_ALL_UP);
 
-  /**
- * Reads the {@code ALTER SYSTEM} values. Values from other files apply again after a reset.
- */
+  /** Reads the {@code ALTER SYSTEM} values. Values from other files apply again after a reset. */
   private static final String SETTINGS =
       """
       select max(setting) filter (where ours and name = 'synchronous_standby_names'),
@@ -111,11 +115,12 @@ final class Fence {
       "select exists (select from pg_file_settings where %s)".formatted(SettingsFiles.UNREAD);
 
   /**
- * The synchronous replication settings of a server.
- * @param names {@code synchronous_standby_names} from {@code ALTER SYSTEM}, or null
- * @param commit {@code synchronous_commit} from {@code ALTER SYSTEM}, or null
- * @param level the server-wide {@code synchronous_commit}
- */
+   * The synchronous replication settings of a server.
+   *
+   * @param names {@code synchronous_standby_names} from {@code ALTER SYSTEM}, or null
+   * @param commit {@code synchronous_commit} from {@code ALTER SYSTEM}, or null
+   * @param level the server-wide {@code synchronous_commit}
+   */
   record Settings(@Nullable String names, @Nullable String commit, String level) {}
 
   static final String READ_ONLY = "alter system set default_transaction_read_only = on";
@@ -150,9 +155,10 @@ final class Fence {
   }
 
   /**
- * Waits for the reload, and returns the result of the last statement.
- * @param first statements that end with {@link #RELOAD}
- */
+   * Waits for the reload, and returns the result of the last statement.
+   *
+   * @param first statements that end with {@link #RELOAD}
+   */
   private static int putInForce(Connection connection, String last, String... first)
       throws SQLException {
     List<String> statements = new ArrayList<>(List.of(first));
@@ -169,9 +175,7 @@ final class Fence {
     return answer.getAsInt();
   }
 
-  /**
- * Fails if the configuration files cannot be read.
- */
+  /** Fails if the configuration files cannot be read. */
   static Settings settings(Connection connection) throws SQLException {
     return NodeSql.roundTrip(
         connection,
@@ -185,9 +189,11 @@ final class Fence {
   }
 
   /**
- * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link #RELOAD}.
- * @param term the term of a switchover, which requires every setting; empty for a best-effort fence
- */
+   * Writes the synchronous settings. The caller then runs {@link #READ_ONLY} and {@link #RELOAD}.
+   *
+   * @param term the term of a switchover, which requires every setting; empty for a best-effort
+   *     fence
+   */
   static boolean write(Connection connection, OptionalLong term) throws SQLException {
     Settings before = settings(connection);
     boolean waits = WAITS.contains(before.level());
@@ -226,8 +232,9 @@ final class Fence {
   }
 
   /**
- * Removes the fence; idempotent. If the fence never took effect, does not wait for the reload, which a configuration error may prevent.
- */
+   * Removes the fence; idempotent. If the fence never took effect, does not wait for the reload,
+   * which a configuration error may prevent.
+   */
   void lift(Node node) throws ServerException {
     sql.on(
         node,
@@ -239,9 +246,7 @@ final class Fence {
         });
   }
 
-  /**
- * Restores the settings from before any fence or switchover.
- */
+  /** Restores the settings from before any fence or switchover. */
   private static boolean lower(Connection connection) throws SQLException {
     String names = settings(connection).names();
     if (names != null && WaitForNobody.isIn(names)) {
@@ -257,8 +262,9 @@ final class Fence {
   }
 
   /**
- * Removes the fence, and overrides a read-only default in the configuration files, because fencing may have replaced such an override.
- */
+   * Removes the fence, and overrides a read-only default in the configuration files, because
+   * fencing may have replaced such an override.
+   */
   static boolean open(Connection connection) throws SQLException {
     lower(connection);
     String closed = "select %s and not %s";
@@ -270,16 +276,15 @@ final class Fence {
     return true;
   }
 
-  /**
- * Changes {@code synchronous_standby_names} unless it was changed concurrently.
- */
+  /** Changes {@code synchronous_standby_names} unless it was changed concurrently. */
   void await(Node node, String before, String names) throws ServerException {
     sql.on(
         node,
         connection -> {
           String now = text(connection, AWAITED);
           if (!now.equals(before) && !now.equals(names)) {
-            throw new SQLException("synchronous_standby_names was changed to " + now + " in the meantime");
+            throw new SQLException(
+                "synchronous_standby_names was changed to " + now + " in the meantime");
           }
           put(connection, "synchronous_standby_names", names);
           return putInForce(connection, "1", RELOAD);

@@ -30,26 +30,26 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps former primaries fenced until they rejoin. It terminates and reports writers, removes settings that bypass the fence, and tests the fence with a commit.
- * <p>It acts only on servers that Failover Dashboard has fenced and replaced. Their WAL senders stay blocked until all standbys follow the new primary, or until the server is published again.
+ * Keeps former primaries fenced until they rejoin. It terminates and reports writers, removes
+ * settings that bypass the fence, and tests the fence with a commit.
+ *
+ * <p>It acts only on servers that Failover Dashboard has fenced and replaced. Their WAL senders
+ * stay blocked until all standbys follow the new primary, or until the server is published again.
  */
 public final class FenceKeeper {
-  /**
- * The minimum interval between repeated reports or retries.
- */
+  /** The minimum interval between repeated reports or retries. */
   private static final Duration CALM = Duration.ofMinutes(1);
 
-  /**
- * A fenced former primary and its successor.
- */
+  /** A fenced former primary and its successor. */
   private record Replaced(Cluster cluster, Instant startedAt, Node by) {}
 
   private record Writers(String who, long seenNanos) {}
 
   /**
- * The result of a test commit.
- * @param startedAt the server's start time; a passed test is repeated only after a restart
- */
+   * The result of a test commit.
+   *
+   * @param startedAt the server's start time; a passed test is repeated only after a restart
+   */
   private record Try(Instant startedAt, boolean held) {}
 
   private final CatalogFence fence;
@@ -95,9 +95,7 @@ public final class FenceKeeper {
     this.time = time;
   }
 
-  /**
- * Runs about once per second.
- */
+  /** Runs about once per second. */
   public void tend() {
     if (!leadership.leading()) {
       looks.clear();
@@ -126,8 +124,9 @@ public final class FenceKeeper {
   }
 
   /**
- * Returns the nodes whose WAL senders stay blocked. Nothing is released while the primary is unavailable.
- */
+   * Returns the nodes whose WAL senders stay blocked. Nothing is released while the primary is
+   * unavailable.
+   */
   private List<NodeId> feedNobody(ClusterObservations seen) {
     ServerState primary = writing(seen);
     return seen.others().stream()
@@ -160,9 +159,7 @@ public final class FenceKeeper {
         .orElse(null);
   }
 
-  /**
- * Returns the fenced nodes to check, and blocks their WAL senders while a standby is missing.
- */
+  /** Returns the fenced nodes to check, and blocks their WAL senders while a standby is missing. */
   private Map<Node, Replaced> fenced(ClusterObservations seen) {
     ServerState primary = writing(seen);
     if (primary == null || isHandsOff(seen.cluster())) {
@@ -195,8 +192,9 @@ public final class FenceKeeper {
   }
 
   /**
- * Whether the primary has replaced this server. If both have the same timeline ID, the fenced one is the replaced one.
- */
+   * Whether the primary has replaced this server. If both have the same timeline ID, the fenced one
+   * is the replaced one.
+   */
   private static boolean left(ServerState old, ServerState primary) {
     return !old.inRecovery()
         && (old.timeline() < primary.timeline()
@@ -241,15 +239,17 @@ public final class FenceKeeper {
   }
 
   /**
- * A test commit can pass while a busy checkpointer has not yet enabled synchronous waits (PostgreSQL's syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}).
- */
+   * A test commit can pass while a busy checkpointer has not yet enabled synchronous waits
+   * (PostgreSQL's syncrep.c, {@code SyncRepUpdateSyncStandbysDefined}).
+   */
   private boolean isTriedAgain(Try last, Node node) {
     return !last.held() && due(triedAgainNanos, node);
   }
 
   /**
- * @param anew publishes an unchanged result too, because the node may have been the primary in between
- */
+   * @param anew publishes an unchanged result too, because the node may have been the primary in
+   *     between
+   */
   private void show(Cluster cluster, Node node, boolean anew) {
     Try last = tried.get(node.id());
     if (last != null) {
@@ -262,9 +262,7 @@ public final class FenceKeeper {
     }
   }
 
-  /**
- * Clears results that would become stale after this instance loses leadership.
- */
+  /** Clears results that would become stale after this instance loses leadership. */
   private void forgetShown() {
     if (shown.isEmpty()) {
       return;
@@ -305,9 +303,7 @@ public final class FenceKeeper {
     }
   }
 
-  /**
- * Resets the baseline and the test result, because the catalog changes affect both.
- */
+  /** Resets the baseline and the test result, because the catalog changes affect both. */
   private void complete(Cluster cluster, Node node) throws ServerException {
     Retired retired = fence.complete(node, 0);
     looks.remove(node.id());
@@ -318,7 +314,9 @@ public final class FenceKeeper {
         cluster,
         node,
         "node.fence_completed",
-        node.name() + " is fenced, and settings that bypass the fence were found: " + retired.words());
+        node.name()
+            + " is fenced, and settings that bypass the fence were found: "
+            + retired.words());
   }
 
   private String lately(Node node) {

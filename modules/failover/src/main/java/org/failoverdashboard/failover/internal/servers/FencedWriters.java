@@ -15,19 +15,23 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and terminates sessions that write on a fenced server, and detects commits that bypassed the {@link Fence}. {@link FenceKeeper} schedules the checks.
+ * Finds and terminates sessions that write on a fenced server, and detects commits that bypassed
+ * the {@link Fence}. {@link FenceKeeper} schedules the checks.
  */
 final class FencedWriters {
-  /**
- * A counter of autovacuum activity, which also commits. Requires version 16.
- */
+  /** A counter of autovacuum activity, which also commits. Requires version 16. */
   private static final String AUTOVACUUM =
       "(select sum(hits) from pg_stat_io where backend_type = 'autovacuum worker')";
 
   /**
- * Terminates and lists writers, and reports bypassing settings and commits since the last check. After such a commit all clients are terminated, because its session cannot be identified. Returns no row if the server is not fenced.
- * <p>Sessions waiting in {@code COMMIT PREPARED} are terminated too, because a timeout would let them succeed. A {@code NOTIFY} counts as a commit: it leaves the same record as a write to an unlogged table (xact.c, {@code RecordTransactionCommit}).
- */
+   * Terminates and lists writers, and reports bypassing settings and commits since the last check.
+   * After such a commit all clients are terminated, because its session cannot be identified.
+   * Returns no row if the server is not fenced.
+   *
+   * <p>Sessions waiting in {@code COMMIT PREPARED} are terminated too, because a timeout would let
+   * them succeed. A {@code NOTIFY} counts as a commit: it leaves the same record as a write to an
+   * unlogged table (xact.c, {@code RecordTransactionCommit}).
+   */
   private static final String STIRRING =
       """
       with look as materialized (
@@ -71,21 +75,23 @@ final class FencedWriters {
           .replace("{fenced}", ServerSettings.FENCED);
 
   /**
- * The baseline for the next check.
- * @param seen the value of {@code pg_current_snapshot()}
- * @param ours the transactions of terminated sessions, which appear as committed
- * @param autovacuum the autovacuum counter; null if unavailable
- * @param suspected whether a commit seemed to have been acknowledged
- */
+   * The baseline for the next check.
+   *
+   * @param seen the value of {@code pg_current_snapshot()}
+   * @param ours the transactions of terminated sessions, which appear as committed
+   * @param autovacuum the autovacuum counter; null if unavailable
+   * @param suspected whether a commit seemed to have been acknowledged
+   */
   record Look(String seen, String ours, @Nullable String autovacuum, boolean suspected) {}
 
   /**
- * The write activity on a fenced server.
- * @param writers the sessions that tried to write, or null
- * @param unheld whether roles, databases or subscriptions bypass the fence
- * @param acknowledged whether a commit was acknowledged since the last check
- * @param look null if the server is not fenced
- */
+   * The write activity on a fenced server.
+   *
+   * @param writers the sessions that tried to write, or null
+   * @param unheld whether roles, databases or subscriptions bypass the fence
+   * @param acknowledged whether a commit was acknowledged since the last check
+   * @param look null if the server is not fenced
+   */
   record Stirring(
       @Nullable String writers,
       boolean unheld,
@@ -93,9 +99,7 @@ final class FencedWriters {
       Tried tried,
       @Nullable Look look) {
 
-    /**
- * Whether an acknowledged commit is suspected but not yet confirmed.
- */
+    /** Whether an acknowledged commit is suspected but not yet confirmed. */
     boolean suspected() {
       return !acknowledged && look != null && look.suspected();
     }
@@ -108,10 +112,12 @@ final class FencedWriters {
   }
 
   /**
- * Checks a fenced server and terminates its writers.
- * @param tries whether to run a test commit; its WAL hastens the recycling of segments that pg_rewind needs
- * @param last the previous baseline, or null
- */
+   * Checks a fenced server and terminates its writers.
+   *
+   * @param tries whether to run a test commit; its WAL hastens the recycling of segments that
+   *     pg_rewind needs
+   * @param last the previous baseline, or null
+   */
   Stirring stirring(Node node, boolean tries, @Nullable Look last) throws ServerException {
     return sql.on(node, connection -> stirring(connection, tries, last));
   }
@@ -139,9 +145,7 @@ final class FencedWriters {
     return connection.getMetaData().getDatabaseMajorVersion() >= 16;
   }
 
-  /**
- * Without the autovacuum counter, two consecutive suspicions are required.
- */
+  /** Without the autovacuum counter, two consecutive suspicions are required. */
   private static String since(@Nullable Look last, boolean autovacuum) {
     return STIRRING
         .replace(
@@ -152,9 +156,7 @@ final class FencedWriters {
         .replace("{autovacuum}", autovacuum ? AUTOVACUUM : "null::numeric");
   }
 
-  /**
- * Runs a test commit with the server-wide {@code synchronous_commit}.
- */
+  /** Runs a test commit with the server-wide {@code synchronous_commit}. */
   private static Tried tried(Connection connection) throws SQLException {
     String level = text(connection, "select " + ServerSettings.COMMIT);
     Tried tried = Tried.UNKNOWN;

@@ -26,17 +26,16 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Implements the node operations over JDBC. It handles promotion and test writes itself, and delegates the rest to {@link Receivers}, {@link Upstreams}, {@link Fence} and {@link Quiescence}.
+ * Implements the node operations over JDBC. It handles promotion and test writes itself, and
+ * delegates the rest to {@link Receivers}, {@link Upstreams}, {@link Fence} and {@link Quiescence}.
  */
 public final class JdbcServers implements Servers {
-  /**
- * Faster polling would slow down the promotion on a small host.
- */
+  /** Faster polling would slow down the promotion on a small host. */
   private static final Duration POLL = Duration.ofMillis(3);
 
   /**
- * Reads {@code primary_conninfo} from the file, because the session may not have reloaded it yet.
- */
+   * Reads {@code primary_conninfo} from the file, because the session may not have reloaded it yet.
+   */
   static final String UPSTREAM =
       """
       coalesce((select setting from pg_file_settings
@@ -44,20 +43,18 @@ public final class JdbcServers implements Servers {
                 order by seqno desc limit 1), current_setting('primary_conninfo'))\
       """;
 
-  /**
- * Does nothing if the standby has been reattached.
- */
+  /** Does nothing if the standby has been reattached. */
   private static final String PROMOTE =
       "select pg_promote(false) where pg_is_in_recovery() and " + UPSTREAM + " = ''";
 
-  /**
- * The wait event for the shutdown of slot synchronization.
- */
+  /** The wait event for the shutdown of slot synchronization. */
   private static final String AWAITS_SLOT_SYNC = "/ReplicationSlotsyncShutdown";
 
   /**
- * Terminates slot synchronization. A promotion waits for it, and before 17.10 and 18.4 it waits for the former primary until TCP times out (PostgreSQL's slotsync.c, {@code ShutDownSlotSync}). Only a superuser can terminate the worker.
- */
+   * Terminates slot synchronization. A promotion waits for it, and before 17.10 and 18.4 it waits
+   * for the former primary until TCP times out (PostgreSQL's slotsync.c, {@code ShutDownSlotSync}).
+   * Only a superuser can terminate the worker.
+   */
   private static final String END_SLOT_SYNC =
       """
       if i % 5 = 0 then
@@ -74,8 +71,10 @@ public final class JdbcServers implements Servers {
           .replace("{may}", Fence.MAY_BE_ENDED);
 
   /**
- * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity tracking may be the cause. The wait loop also ends, because it is a transaction itself.
- */
+   * Terminates sessions that may cause a recovery conflict, which can block promotion or repointing
+   * indefinitely (PostgreSQL manual, 26.4.2). Any session in a transaction or without activity
+   * tracking may be the cause. The wait loop also ends, because it is a transaction itself.
+   */
   static final String END_CONFLICT =
       """
       if i % 10 = 0 then
@@ -135,9 +134,7 @@ public final class JdbcServers implements Servers {
     this(connections, knowledge::gone, knowledge::timeline, knowledge::heldBefore, senders, time);
   }
 
-  /**
- * Creates an instance without known minimum WAL positions.
- */
+  /** Creates an instance without known minimum WAL positions. */
   JdbcServers(
       NodeConnections connections,
       Predicate<Node> gone,
@@ -153,10 +150,10 @@ public final class JdbcServers implements Servers {
   }
 
   /**
- * @param gone whether a node is proven to be down
- * @param timelineSeen the highest timeline observed on a node
- * @param heldBefore the WAL position that a standby is known to have reached
- */
+   * @param gone whether a node is proven to be down
+   * @param timelineSeen the highest timeline observed on a node
+   * @param heldBefore the WAL position that a standby is known to have reached
+   */
   private JdbcServers(
       NodeConnections connections,
       Predicate<Node> gone,
@@ -174,9 +171,7 @@ public final class JdbcServers implements Servers {
     this.heldBefore = heldBefore;
   }
 
-  /**
- * Holds state from the detach that saves the promotion a round trip.
- */
+  /** Holds state from the detach that saves the promotion a round trip. */
   Receivers receivers() {
     return receivers;
   }
@@ -208,8 +203,9 @@ public final class JdbcServers implements Servers {
   }
 
   /**
- * Normally takes one round trip. Later ones do not repeat the promotion, because this instance may have lost the lease.
- */
+   * Normally takes one round trip. Later ones do not repeat the promotion, because this instance
+   * may have lost the lease.
+   */
   @Override
   public Promoted promote(Node standby, Duration patience)
       throws ServerException, InterruptedException {
@@ -224,7 +220,8 @@ public final class JdbcServers implements Servers {
       answer = sql.on(standby, connection -> promoted(connection, List.of()));
     }
     if (answer.refused()) {
-      throw new ServerException(false, standby.name() + " was not promoted because its primary_conninfo is set again");
+      throw new ServerException(
+          false, standby.name() + " was not promoted because its primary_conninfo is set again");
     }
     if (answer.timeline() == 0) {
       throw new RecoveryException(
@@ -328,8 +325,9 @@ public final class JdbcServers implements Servers {
   }
 
   /**
- * Checks for recovery after a reload has reached this session. The postmaster reloads before its sessions do (postmaster.c, {@code process_pm_reload_request}).
- */
+   * Checks for recovery after a reload has reached this session. The postmaster reloads before its
+   * sessions do (postmaster.c, {@code process_pm_reload_request}).
+   */
   private boolean recoversWithSettingsInForce(Node standby)
       throws ServerException, InterruptedException {
     String asked = sql.on(standby, connection -> text(connection, "select clock_timestamp()"));

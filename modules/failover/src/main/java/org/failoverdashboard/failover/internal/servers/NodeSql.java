@@ -17,23 +17,22 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/**
- * Runs SQL on a node in few round trips, and converts failures to {@link ServerException}.
- */
+/** Runs SQL on a node in few round trips, and converts failures to {@link ServerException}. */
 public final class NodeSql {
   private static final Duration ANSWER = Duration.ofSeconds(2);
 
   /**
- * The server-side wait failed: PL/pgSQL is missing (undefined_object), or a recovery conflict cancelled it (serialization_failure).
- */
+   * The server-side wait failed: PL/pgSQL is missing (undefined_object), or a recovery conflict
+   * cancelled it (serialization_failure).
+   */
   private static final Set<String> NO_WAIT = Set.of("42704", "40001");
 
   private final NodeConnections connections;
   private final Predicate<Node> gone;
 
   /**
- * @param gone whether a node is proven to be down
- */
+   * @param gone whether a node is proven to be down
+   */
   public NodeSql(NodeConnections connections, Predicate<Node> gone) {
     this.connections = connections;
     this.gone = gone;
@@ -48,15 +47,14 @@ public final class NodeSql {
   }
 
   /**
- * Uses a separate connection, because the control connection may be waiting for a commit that depends on this work.
- */
+   * Uses a separate connection, because the control connection may be waiting for a commit that
+   * depends on this work.
+   */
   <T> T beside(Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.afresh(node, ANSWER, work));
   }
 
-  /**
- * Runs the work in the given database.
- */
+  /** Runs the work in the given database. */
   <T> T in(String database, Node node, NodeConnections.Work<T> work) throws ServerException {
     return told(node, () -> connections.in(database, node, ANSWER, work));
   }
@@ -92,9 +90,7 @@ public final class NodeSql {
     }
   }
 
-  /**
- * Escapes a value for use inside a string literal.
- */
+  /** Escapes a value for use inside a string literal. */
   static String escaped(Connection connection, String value) throws SQLException {
     return connection.unwrap(PGConnection.class).escapeLiteral(value);
   }
@@ -110,9 +106,12 @@ public final class NodeSql {
   }
 
   /**
- * Pipelines several statements in one round trip, and returns the first row of the last. Round trips dominate the failover time between distant regions.
- * <p>The statements form one implicit transaction, except for a leading one such as {@code ALTER SYSTEM}, which commits by itself.
- */
+   * Pipelines several statements in one round trip, and returns the first row of the last. Round
+   * trips dominate the failover time between distant regions.
+   *
+   * <p>The statements form one implicit transaction, except for a leading one such as {@code ALTER
+   * SYSTEM}, which commits by itself.
+   */
   static <T> T roundTrip(Connection connection, Row<T> reader, String... statements)
       throws SQLException {
     try (Statement statement = connection.createStatement()) {
@@ -131,8 +130,9 @@ public final class NodeSql {
   }
 
   /**
- * Runs the statements, waits on the server and reads the row. If the wait is not possible, reads the row in a second round trip.
- */
+   * Runs the statements, waits on the server and reads the row. If the wait is not possible, reads
+   * the row in a second round trip.
+   */
   public static <T> T roundTripWaiting(
       Connection connection, Row<T> reader, List<String> first, String wait, String row)
       throws SQLException {
@@ -150,16 +150,19 @@ public final class NodeSql {
   }
 
   /**
- * Builds a statement that waits up to 500 ms for a condition, which avoids polling over the network.
- */
+   * Builds a statement that waits up to 500 ms for a condition, which avoids polling over the
+   * network.
+   */
   static String waitUntil(String condition) {
     return waitUntil(condition, "null");
   }
 
   /**
- * Builds a wait with an action before each check. Put rarely needed queries in their own {@code if}, because planning each costs a millisecond.
- * @param doing PL/pgSQL statements; the condition may use {@code found}
- */
+   * Builds a wait with an action before each check. Put rarely needed queries in their own {@code
+   * if}, because planning each costs a millisecond.
+   *
+   * @param doing PL/pgSQL statements; the condition may use {@code found}
+   */
   static String waitUntil(String condition, String doing) {
     return """
     do $$

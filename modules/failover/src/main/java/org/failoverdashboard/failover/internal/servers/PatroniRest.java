@@ -42,15 +42,17 @@ import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client for the Patroni REST API. Any member responds for the whole cluster. Requests go only to declared nodes, without redirects or proxies.
+ * A client for the Patroni REST API. Any member responds for the whole cluster. Requests go only to
+ * declared nodes, without redirects or proxies.
  */
 public final class PatroniRest implements Patroni {
   private static final Duration CONNECT = Duration.ofSeconds(2);
   private static final Duration QUESTION = Duration.ofSeconds(5);
 
   /**
- * Patroni responds when the operation ends, or after twice its {@code loop_wait} and at least 20 s ({@code poll_failover_result} in {@code patroni/api.py}).
- */
+   * Patroni responds when the operation ends, or after twice its {@code loop_wait} and at least 20
+   * s ({@code poll_failover_result} in {@code patroni/api.py}).
+   */
   private static final Duration ORDER = Duration.ofSeconds(90);
 
   private static final String CLUSTER = "/cluster";
@@ -59,9 +61,7 @@ public final class PatroniRest implements Patroni {
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
 
-  /**
- * With this status or higher, the operation may have started.
- */
+  /** With this status or higher, the operation may have started. */
   private static final int BROKEN = 500;
 
   private static final int LONGEST_ANSWER = 1_000_000;
@@ -73,15 +73,14 @@ public final class PatroniRest implements Patroni {
 
   private sealed interface Heard {}
 
-  /**
- * A member's response.
- */
+  /** A member's response. */
   private record Answered(int status, String body) implements Heard {}
 
   /**
- * No member responded.
- * @param sent whether the request may have been received
- */
+   * No member responded.
+   *
+   * @param sent whether the request may have been received
+   */
   private record Unheard(boolean sent, String why) implements Heard {}
 
   public PatroniRest(Inventory inventory) {
@@ -128,9 +127,7 @@ public final class PatroniRest implements Patroni {
         isBarred(said.path("tags")));
   }
 
-  /**
- * Patroni treats a {@code failover_priority} of 0 or less like {@code nofailover}.
- */
+  /** Patroni treats a {@code failover_priority} of 0 or less like {@code nofailover}. */
   private static boolean isBarred(JsonNode tags) {
     return tags.hasNonNull("nofailover")
         ? tags.path("nofailover").asBoolean()
@@ -138,8 +135,9 @@ public final class PatroniRest implements Patroni {
   }
 
   /**
- * Sends {@code POST /switchover} or {@code POST /failover}. The latter demotes any current leader, so it is never sent to the failed primary's host, which could process it much later.
- */
+   * Sends {@code POST /switchover} or {@code POST /failover}. The latter demotes any current
+   * leader, so it is never sent to the failed primary's host, which could process it much later.
+   */
   @Override
   public Answer order(Cluster cluster, Outcome wanted, PatroniCluster known, @Nullable Node target)
       throws InterruptedException {
@@ -157,9 +155,7 @@ public final class PatroniRest implements Patroni {
             : ask(cluster, standbys(cluster, target), "POST", "/failover", body, ORDER));
   }
 
-  /**
- * Pauses or resumes Patroni through {@code PATCH /config}.
- */
+  /** Pauses or resumes Patroni through {@code PATCH /config}. */
   public Answer pause(Cluster cluster, boolean paused) throws InterruptedException {
     Map<String, @Nullable Object> body = new HashMap<>();
     body.put("pause", paused ? Boolean.TRUE : null);
@@ -203,8 +199,9 @@ public final class PatroniRest implements Patroni {
   }
 
   /**
- * Tries the nodes in turn. A change is sent only once, and only to a node that has just responded, because a frozen host would process it later.
- */
+   * Tries the nodes in turn. A change is sent only once, and only to a node that has just
+   * responded, because a frozen host would process it later.
+   */
   private Heard ask(
       Cluster cluster,
       List<Node> nodes,
@@ -225,8 +222,10 @@ public final class PatroniRest implements Patroni {
     List<String> silent = new ArrayList<>();
     for (Node node : nodes) {
       if (body != null && !api.get().trusts(node)) {
-        silent.add(node.name() + ": the node was added after the Patroni password was saved; enter the password"
-+ " again");
+        silent.add(
+            node.name()
+                + ": the node was added after the Patroni password was saved; enter the password"
+                + " again");
         continue;
       }
       if (body != null
@@ -301,7 +300,7 @@ public final class PatroniRest implements Patroni {
       return new Unheard(
           false,
           "its certificate is not trusted, or it does not use TLS (set the CA in"
-+ " FAILOVER_NODES_CA_FILE): "
+              + " FAILOVER_NODES_CA_FILE): "
               + untrusted.getMessage());
     } catch (HttpTimeoutException slow) {
       return new Unheard(true, "no response within " + patience.toSeconds() + " s");
@@ -310,9 +309,7 @@ public final class PatroniRest implements Patroni {
     }
   }
 
-  /**
- * Patroni requires authentication only for changes.
- */
+  /** Patroni requires authentication only for changes. */
   private static Optional<String> authorization(PatroniApi api) {
     if (api.user() == null) {
       return Optional.empty();
@@ -322,9 +319,7 @@ public final class PatroniRest implements Patroni {
         "Basic " + Base64.getEncoder().encodeToString(both.getBytes(StandardCharsets.UTF_8)));
   }
 
-  /**
- * Created lazily, because most installations do not use Patroni.
- */
+  /** Created lazily, because most installations do not use Patroni. */
   private synchronized HttpClient client() throws IOException {
     HttpClient known = client;
     if (known == null) {
@@ -341,9 +336,7 @@ public final class PatroniRest implements Patroni {
     return known;
   }
 
-  /**
- * Certificates are always verified, because requests carry a password.
- */
+  /** Certificates are always verified, because requests carry a password. */
   private SSLContext trusting() throws IOException {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -354,9 +347,7 @@ public final class PatroniRest implements Patroni {
     }
   }
 
-  /**
- * Patroni's own messages are plain text. Other responses are reduced to their status.
- */
+  /** Patroni's own messages are plain text. Other responses are reduced to their status. */
   private static String words(Answered answered) {
     String said = answered.body().strip();
     String words =

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stops writes on a primary for a switchover, and allows them again on rollback.
- * <p>It applies the {@link Fence} and terminates sessions until none is left. Settings that bypass the fence cause a refusal beforehand, because catalog changes would replicate to the new primary. If some sessions commit asynchronously, the primary is briefly monitored for further writes.
+ *
+ * <p>It applies the {@link Fence} and terminates sessions until none is left. Settings that bypass
+ * the fence cause a refusal beforehand, because catalog changes would replicate to the new primary.
+ * If some sessions commit asynchronously, the primary is briefly monitored for further writes.
  */
 final class Quiescence {
   private static final Duration POLL = Duration.ofMillis(2);
@@ -31,9 +34,7 @@ final class Quiescence {
   private static final String OTHERS = "from pg_stat_activity where " + Fence.CLIENTS;
   private static final String END_SESSIONS = "select pg_terminate_backend(pid) " + OTHERS;
 
-  /**
- * True when no client or apply worker is left. Clients reconnect within milliseconds.
- */
+  /** True when no client or apply worker is left. Clients reconnect within milliseconds. */
   private static final String NOBODY =
       "not exists (select from pg_stat_activity where (%s) or %s)"
           .formatted(Fence.CLIENTS, Fence.APPLY_WORKERS);
@@ -42,8 +43,9 @@ final class Quiescence {
       NodeSql.waitUntil(NOBODY, "perform pg_terminate_backend(pid) " + OTHERS);
 
   /**
- * Once this session sees the setting, all new sessions do (postmaster.c, process_pm_reload_request). Roles and sessions cannot override it.
- */
+   * Once this session sees the setting, all new sessions do (postmaster.c,
+   * process_pm_reload_request). Roles and sessions cannot override it.
+   */
   private static final String IN_FORCE = "select current_setting('synchronous_standby_names')";
 
   private static final String QUIET =
@@ -70,9 +72,7 @@ final class Quiescence {
               WaitForNobody.EVERY_SUBSCRIPTION,
               ServerSettings.OF_COMMAND_LINE);
 
-  /**
- * Matches sessions whose role or database commits asynchronously.
- */
+  /** Matches sessions whose role or database commits asynchronously. */
   private static final String LOOSE =
       """
       from (%s) loose join pg_stat_activity on %s
@@ -80,20 +80,17 @@ final class Quiescence {
       """
           .formatted(WaitForNobody.LOOSE, Fence.CLIENTS);
 
-  /**
- * Selects the statements that make those sessions synchronous.
- */
+  /** Selects the statements that make those sessions synchronous. */
   private static final String REMEDY =
       "select coalesce(string_agg(distinct remedy, '; '), '') " + LOOSE;
 
-  /**
- * How long to wait for those sessions to reconnect and write.
- */
+  /** How long to wait for those sessions to reconnect and write. */
   private static final Duration WATCH = Duration.ofSeconds(1);
 
   /**
- * Whether those sessions write or have only reconnected. Allows for autovacuum and for one test commit by another instance.
- */
+   * Whether those sessions write or have only reconnected. Allows for autovacuum and for one test
+   * commit by another instance.
+   */
   private static final String BACK =
       """
       select case
@@ -106,9 +103,7 @@ final class Quiescence {
       """
           .formatted(CommitProbe.NEXT, LOOSE, LOOSE);
 
-  /**
- * A local commit that flushes all earlier WAL, so that the WAL senders send it.
- */
+  /** A local commit that flushes all earlier WAL, so that the WAL senders send it. */
   private static final List<String> COMMIT =
       List.of(
           "begin read write",
@@ -119,14 +114,14 @@ final class Quiescence {
   private static final String END_OF_WAL =
       "select pg_current_wal_flush_lsn()::text, " + CommitProbe.NEXT;
 
-  /**
- * An instance whose host was frozen learns of a rollback only from the server.
- */
+  /** An instance whose host was frozen learns of a rollback only from the server. */
   private static final String RELEASED = "writes were enabled again";
 
   /**
- * Lists sessions that may have committed rows asynchronously since the quiesce. A commit without rows takes 40 bytes, or 48 with logical decoding (PostgreSQL's xact.c, {@code XactLogCommitRecord}). While autovacuum runs, a client must also show a writing statement.
- */
+   * Lists sessions that may have committed rows asynchronously since the quiesce. A commit without
+   * rows takes 40 bytes, or 48 with logical decoding (PostgreSQL's xact.c, {@code
+   * XactLogCommitRecord}). While autovacuum runs, a client must also show a writing statement.
+   */
   private static final String INSISTING =
       """
       select case
@@ -147,18 +142,17 @@ final class Quiescence {
       """
           .formatted(Fence.CLIENTS, Fence.CLIENTS, CommitProbe.COMMITTED);
 
-  /**
- * The maximum time between the quiesce and the detach.
- */
+  /** The maximum time between the quiesce and the detach. */
   private static final Duration SOON = Duration.ofSeconds(10);
 
   /**
- * A quiesced primary.
- * @param term the switchover's term
- * @param end the end of its WAL
- * @param next {@link CommitProbe#NEXT} at that position
- * @param successor the standby that has caught up, or null
- */
+   * A quiesced primary.
+   *
+   * @param term the switchover's term
+   * @param end the end of its WAL
+   * @param next {@link CommitProbe#NEXT} at that position
+   * @param successor the standby that has caught up, or null
+   */
   private record Quiet(
       Node primary, long term, Lsn end, long next, long sinceNanos, @Nullable NodeId successor) {
     Quiet leftTo(Node standby) {
@@ -178,9 +172,12 @@ final class Quiescence {
   }
 
   /**
- * Returns a WAL position that covers every acknowledged commit.
- * <p>On an asynchronous primary, commits start waiting only after the checkpointer has reloaded, which a busy checkpoint delays (PostgreSQL's syncrep.c, SyncRepUpdateSyncStandbysDefined). A test commit must therefore be seen waiting first.
- */
+   * Returns a WAL position that covers every acknowledged commit.
+   *
+   * <p>On an asynchronous primary, commits start waiting only after the checkpointer has reloaded,
+   * which a busy checkpoint delays (PostgreSQL's syncrep.c, SyncRepUpdateSyncStandbysDefined). A
+   * test commit must therefore be seen waiting first.
+   */
   Lsn quiesce(Node primary, long term, Duration patience)
       throws ServerException, InterruptedException {
     if (isStillQuiet(primary, term)) {
@@ -242,8 +239,8 @@ final class Quiescence {
   }
 
   /**
- * @param remedy the statements that make the affected sessions synchronous
- */
+   * @param remedy the statements that make the affected sessions synchronous
+   */
   private void refuseInsisting(Node primary, String remedy)
       throws ServerException, InterruptedException {
     String before = sql.on(primary, connection -> text(connection, "select " + CommitProbe.NEXT));
@@ -261,9 +258,7 @@ final class Quiescence {
     }
   }
 
-  /**
- * Rechecks a quiesced primary, because sessions may have reconnected.
- */
+  /** Rechecks a quiesced primary, because sessions may have reconnected. */
   private boolean isStillQuiet(Node primary, long term) throws ServerException {
     Quiet before = quiet;
     return before != null
@@ -279,7 +274,8 @@ final class Quiescence {
         connection,
         row -> {
           if (row.getBoolean(3)) {
-            throw new SQLException("a subscription was enabled during the switchover and is applying rows");
+            throw new SQLException(
+                "a subscription was enabled during the switchover and is applying rows");
           }
           return WaitForNobody.isOf(row.getString(1), term) && row.getBoolean(2);
         },
@@ -307,9 +303,7 @@ final class Quiescence {
                 statements));
   }
 
-  /**
- * Waits for the position or the timeout, and returns the standby's flush position.
- */
+  /** Waits for the position or the timeout, and returns the standby's flush position. */
   Lsn catchUp(Node standby, Lsn position, Duration patience)
       throws ServerException, InterruptedException {
     String wait = NodeSql.waitUntil("pg_last_wal_receive_lsn() >= '" + position + "'::pg_lsn");
@@ -327,8 +321,9 @@ final class Quiescence {
   }
 
   /**
- * Starts checking the quiesced primary for acknowledged writes, if this standby is the switchover target.
- */
+   * Starts checking the quiesced primary for acknowledged writes, if this standby is the switchover
+   * target.
+   */
   Together.Pending<String> lookBesideCutOf(Node standby) {
     Quiet left = quiet;
     if (left == null
@@ -347,9 +342,7 @@ final class Quiescence {
         primary -> sql.on(primary, connection -> text(connection, question)));
   }
 
-  /**
- * An unresponsive primary does not cause a refusal.
- */
+  /** An unresponsive primary does not cause a refusal. */
   static void refuseInsisting(Map<Node, String> looked) throws ServerException {
     for (Map.Entry<Node, String> primary : looked.entrySet()) {
       if (primary.getValue().equals(RELEASED)) {
@@ -359,9 +352,9 @@ final class Quiescence {
         throw new ServerException(
             false,
             ("a client keeps writing on %s despite read-only mode and commits"
-+ " asynchronously (connected: %s). Stop the client first, or keep it from"
-+ " turning off default_transaction_read_only and synchronous_commit, for"
-+ " example through PGOPTIONS")
+                    + " asynchronously (connected: %s). Stop the client first, or keep it from"
+                    + " turning off default_transaction_read_only and synchronous_commit, for"
+                    + " example through PGOPTIONS")
                 .formatted(primary.getKey().name(), primary.getValue()));
       }
     }
@@ -376,9 +369,7 @@ final class Quiescence {
         "select pg_last_wal_receive_lsn()::text");
   }
 
-  /**
- * Reverts {@link #quiesce} if it was applied in this term.
- */
+  /** Reverts {@link #quiesce} if it was applied in this term. */
   void release(Node primary, long term) throws ServerException {
     quiet = null;
     sql.on(

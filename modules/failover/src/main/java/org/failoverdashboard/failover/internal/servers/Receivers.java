@@ -28,12 +28,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops the WAL receivers of standbys and reads their final positions. {@link Upstreams} reattaches them.
+ * Stops the WAL receivers of standbys and reads their final positions. {@link Upstreams} reattaches
+ * them.
  */
 final class Receivers {
-  /**
- * Faster polling would slow down the promotion on a small host.
- */
+  /** Faster polling would slow down the promotion on a small host. */
   private static final Duration POLL = Duration.ofMillis(3);
 
   /** A receiver that is only connecting is not in {@code pg_stat_wal_receiver} yet. */
@@ -41,8 +40,10 @@ final class Receivers {
       "exists (select from pg_stat_get_activity(null) where backend_type = 'walreceiver')";
 
   /**
- * True when the local WAL is replayed and the archive has no more (PostgreSQL's xlogrecovery.c, {@code WaitForWALToBecomeAvailable}). An archive fetch is awaited for 200 ms, and then counts as slow.
- */
+   * True when the local WAL is replayed and the archive has no more (PostgreSQL's xlogrecovery.c,
+   * {@code WaitForWALToBecomeAvailable}). An archive fetch is awaited for 200 ms, and then counts
+   * as slow.
+   */
   private static final String SETTLED =
       """
       (select coalesce(
@@ -67,9 +68,7 @@ final class Receivers {
           """
               .formatted(RECEIVES));
 
-  /**
- * Terminates the WAL senders for these standby names, and returns their PIDs.
- */
+  /** Terminates the WAL senders for these standby names, and returns their PIDs. */
   private static final String END_SENDERS =
       """
       select coalesce(string_agg(pid::text, ', '), ''),
@@ -82,8 +81,9 @@ final class Receivers {
   private static final String FORBIDDEN = "42501";
 
   /**
- * The current apply delay in milliseconds, during which the startup process does not stop the receiver (xlogrecovery.c, {@code recoveryApplyDelay}).
- */
+   * The current apply delay in milliseconds, during which the startup process does not stop the
+   * receiver (xlogrecovery.c, {@code recoveryApplyDelay}).
+   */
   private static final String SLEEPS =
       """
       case when current_setting('recovery_min_apply_delay') <> '0'
@@ -146,8 +146,9 @@ final class Receivers {
   }
 
   /**
- * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for a paused standby or a long apply delay, whose receiver keeps running.
- */
+   * Detaches a standby, normally in one round trip. Waits for the replay of local WAL, but not for
+   * a paused standby or a long apply delay, whose receiver keeps running.
+   */
   Reading cut(Node standby, Duration patience) throws ServerException, InterruptedException {
     Cut cut =
         sql.on(
@@ -227,9 +228,7 @@ final class Receivers {
         cut.receiving() ? cut.from() : null);
   }
 
-  /**
- * Disconnects detached standbys whose blocked replay keeps their receivers running.
- */
+  /** Disconnects detached standbys whose blocked replay keeps their receivers running. */
   int endSenders(Node primary, Collection<String> names) throws ServerException {
     String senders = sql.on(primary, connection -> endSenders(connection, names));
     if (senders.isEmpty()) {
@@ -264,9 +263,7 @@ final class Receivers {
     return text(connection, END_SENDERS.replace("{names}", String.join(", ", literals)));
   }
 
-  /**
- * Does not reload, because that would repeat the archive requests.
- */
+  /** Does not reload, because that would repeat the archive requests. */
   Reading settled(Node standby, Duration patience) throws ServerException, InterruptedException {
     long deadline = time.nanoTime() + patience.toNanos();
     Cut cut = sql.on(standby, Receivers::read);
@@ -278,8 +275,9 @@ final class Receivers {
   }
 
   /**
- * Whether the standby was unfenced when it was detached. The result is consumed, so that it cannot become stale.
- */
+   * Whether the standby was unfenced when it was detached. The result is consumed, so that it
+   * cannot become stale.
+   */
   boolean takeSeenWritable(Node standby) {
     return seenWritable.remove(standby.id());
   }
@@ -294,9 +292,7 @@ final class Receivers {
       Recovery recovery,
       Duration sleeps,
       @Nullable HostPort from) {
-    /**
- * Whether further waiting would change nothing.
- */
+    /** Whether further waiting would change nothing. */
     boolean settled() {
       return !inRecovery || (!receiving && recovery.complete());
     }
@@ -314,9 +310,7 @@ final class Receivers {
     }
   }
 
-  /**
- * The standby is already detached, so it must be read even without this privilege.
- */
+  /** The standby is already detached, so it must be read even without this privilege. */
   private static boolean isOfTheFiles(SQLException failure) {
     return FORBIDDEN.equals(failure.getSQLState())
         && String.valueOf(failure.getMessage()).contains("pg_ls_waldir");

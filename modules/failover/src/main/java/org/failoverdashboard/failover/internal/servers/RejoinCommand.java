@@ -19,22 +19,21 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Runs the configured command that rejoins a former primary as a standby. The template is split at whitespace and run without a shell; docs/rejoin.md lists its placeholders.
- * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps its output open.
+ * Runs the configured command that rejoins a former primary as a standby. The template is split at
+ * whitespace and run without a shell; docs/rejoin.md lists its placeholders.
+ *
+ * <p>Invariant: the command ends when its process exits, even if a child such as the server keeps
+ * its output open.
  */
 public final class RejoinCommand {
   private static final String STANDBY_NAME = "{application_name}";
   private static final int OUTPUT_LIMIT = 2_000;
   private static final Duration LOOK = Duration.ofMillis(50);
 
-  /**
- * Matches a value that is safe for a shell, because ssh passes arguments to one.
- */
+  /** Matches a value that is safe for a shell, because ssh passes arguments to one. */
   private static final Pattern PLAIN = Pattern.compile("\\w[\\w./:@%+=,-]*");
 
-  /**
- * Time for a terminated command to clean up.
- */
+  /** Time for a terminated command to clean up. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final List<String> template;
@@ -42,8 +41,8 @@ public final class RejoinCommand {
   private final Time time;
 
   /**
- * @param limit the timeout of the command
- */
+   * @param limit the timeout of the command
+   */
   public RejoinCommand(String template, Duration limit, Time time) {
     this.template = Arrays.stream(template.strip().split("\\s+")).toList();
     this.limit = limit;
@@ -69,9 +68,7 @@ public final class RejoinCommand {
     }
   }
 
-  /**
- * Whether the template passes the standby's application name.
- */
+  /** Whether the template passes the standby's application name. */
   public static boolean isToldNames(String template) {
     return template.contains(STANDBY_NAME);
   }
@@ -140,9 +137,7 @@ public final class RejoinCommand {
     return new Result(process.exitValue() == 0, printed.toString(StandardCharsets.UTF_8).strip());
   }
 
-  /**
- * Keeps the start of the output and drains the rest, so that the command never blocks.
- */
+  /** Keeps the start of the output and drains the rest, so that the command never blocks. */
   private static void readWhatIsThere(InputStream output, ByteArrayOutputStream printed)
       throws IOException {
     int there = output.available();
@@ -152,9 +147,7 @@ public final class RejoinCommand {
     }
   }
 
-  /**
- * Also stops child processes, which would interfere with the next attempt.
- */
+  /** Also stops child processes, which would interfere with the next attempt. */
   private void stop(Process process) throws InterruptedException {
     List<ProcessHandle> all =
         Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();

@@ -16,13 +16,20 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Prevents standbys from streaming from a former primary. A restarted server writes WAL at once (PostgreSQL's xlog.c, {@code PerformRecoveryXLogAction}), and a standby that receives it can no longer follow the new primary.
- * <p>No reloadable setting disables sending, so idle connections occupy all {@code max_wal_senders} slots until the server or this instance stops. This requires the REPLICATION attribute and a sufficient connection limit.
+ * Prevents standbys from streaming from a former primary. A restarted server writes WAL at once
+ * (PostgreSQL's xlog.c, {@code PerformRecoveryXLogAction}), and a standby that receives it can no
+ * longer follow the new primary.
+ *
+ * <p>No reloadable setting disables sending, so idle connections occupy all {@code max_wal_senders}
+ * slots until the server or this instance stops. This requires the REPLICATION attribute and a
+ * sufficient connection limit.
  */
 public final class Senders {
   /**
- * Terminates physical WAL senders and counts the slots to occupy. Logical senders may still deliver earlier changes, and are kept. Half of the role's connection limit stays free for monitoring.
- */
+   * Terminates physical WAL senders and counts the slots to occupy. Logical senders may still
+   * deliver earlier changes, and are kept. Half of the role's connection limit stays free for
+   * monitoring.
+   */
   private static final String END_RECEIVERS =
       """
       with me as (
@@ -42,9 +49,7 @@ public final class Senders {
       """
           .formatted(Fence.MAY_BE_ENDED);
 
-  /**
- * Terminates the blocking connections of all instances, including failed ones.
- */
+  /** Terminates the blocking connections of all instances, including failed ones. */
   private static final String END_OWN =
       """
       select count(pg_terminate_backend(pid)) from pg_stat_activity
@@ -52,9 +57,7 @@ public final class Senders {
         and application_name = 'failover-dashboard'
       """;
 
-  /**
- * The blocking connections to one server.
- */
+  /** The blocking connections to one server. */
   private static final class Places {
     private final List<Connection> taken = new ArrayList<>();
     private boolean left;
@@ -91,8 +94,9 @@ public final class Senders {
   }
 
   /**
- * Starts blocking the node's WAL senders in the background. Callers repeat this, because a standby may reconnect first.
- */
+   * Starts blocking the node's WAL senders in the background. Callers repeat this, because a
+   * standby may reconnect first.
+   */
   void take(Node node) {
     Places own = places.computeIfAbsent(node.id(), id -> new Places());
     threads.newThread(() -> takeAll(node, own)).start();
@@ -109,9 +113,7 @@ public final class Senders {
     }
   }
 
-  /**
- * Starts unblocking the node's WAL senders in the background.
- */
+  /** Starts unblocking the node's WAL senders in the background. */
   void free(Node node) {
     threads.newThread(() -> freeAll(node)).start();
   }
@@ -146,9 +148,7 @@ public final class Senders {
     }
   }
 
-  /**
- * Closes the blocking connections to all other nodes.
- */
+  /** Closes the blocking connections to all other nodes. */
   void leaveAllBut(Set<NodeId> nodes) {
     for (NodeId node : places.keySet()) {
       if (!nodes.contains(node)) {

@@ -27,24 +27,23 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
 /**
- * Maintains the replication slots of each cluster according to {@link SlotRules}. It runs while the primary accepts writes and the cluster is not paused, including while commits wait for a standby that may lack its slot.
+ * Maintains the replication slots of each cluster according to {@link SlotRules}. It runs while the
+ * primary accepts writes and the cluster is not paused, including while commits wait for a standby
+ * that may lack its slot.
+ *
  * <p>It also stores each standby's upstream, which a detach erases.
  */
 public final class SlotKeeper {
   private static final Logger LOG = System.getLogger(SlotKeeper.class.getName());
 
-  /**
- * Stores the last known value of one setting per node.
- */
+  /** Stores the last known value of one setting per node. */
   public interface Notes {
     Map<NodeId, String> read() throws SQLException;
 
     void note(NodeId node, String said) throws SQLException;
   }
 
-  /**
- * A slot for which a warning was emitted.
- */
+  /** A slot for which a warning was emitted. */
   private record Warned(NodeId on, String slot) {}
 
   private final SlotAccess slots;
@@ -58,9 +57,9 @@ public final class SlotKeeper {
   private final Set<Warned> warned = ConcurrentHashMap.newKeySet();
 
   /**
- * @param names each node's slot name
- * @param upstreams each node's {@code primary_conninfo}
- */
+   * @param names each node's slot name
+   * @param upstreams each node's {@code primary_conninfo}
+   */
   public SlotKeeper(
       SlotAccess slots,
       Notes names,
@@ -80,12 +79,10 @@ public final class SlotKeeper {
     this.emitter = emitter;
   }
 
-  /**
- * Reconciles the slots of all reachable servers. Runs about every 30 seconds.
- */
+  /** Reconciles the slots of all reachable servers. Runs about every 30 seconds. */
   public void tend() throws SQLException {
     // Every instance caches these, in case the control database fails together with the
-// leader.
+    // leader.
     Map<NodeId, String> feeding = upstreams.read();
     if (!leadership.leading()) {
       return;
@@ -141,9 +138,7 @@ public final class SlotKeeper {
     }
   }
 
-  /**
- * Always compares with the stored value, because the control database may have been restored.
- */
+  /** Always compares with the stored value, because the control database may have been restored. */
   private static Map<NodeId, String> noted(
       Collection<SlotServer> servers,
       Function<SlotServer, String> said,
@@ -162,9 +157,7 @@ public final class SlotKeeper {
     return all;
   }
 
-  /**
- * Forgets resolved warnings, so that a recurrence is reported.
- */
+  /** Forgets resolved warnings, so that a recurrence is reported. */
   private void forgetSettled(Collection<SlotServer> servers, List<SlotTask> tasks) {
     List<NodeId> asked = servers.stream().map(server -> server.node().id()).toList();
     List<Warned> still = new ArrayList<>();
@@ -176,9 +169,7 @@ public final class SlotKeeper {
     warned.removeIf(before -> asked.contains(before.on()) && !still.contains(before));
   }
 
-  /**
- * Skips the task if this instance has lost leadership.
- */
+  /** Skips the task if this instance has lost leadership. */
   private void carryOut(Cluster cluster, SlotTask task) {
     if (!leadership.leading()) {
       return;

@@ -8,9 +8,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Stores each node's last known replication slot name in the control database.
- */
+/** Stores each node's last known replication slot name in the control database. */
 public final class SlotRows implements SlotKeeper.Notes {
   private static final String NOTE =
       """

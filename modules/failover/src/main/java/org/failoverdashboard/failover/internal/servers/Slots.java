@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Reads and changes the physical replication slots of servers. */
 public final class Slots implements SlotKeeper.SlotAccess {
   /**
- * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code primary_conninfo} without the privilege to read it.
- */
+   * Reads the WAL positions and replication settings. {@code pg_settings} omits {@code
+   * primary_conninfo} without the privilege to read it.
+   */
   private static final String SERVER =
       """
       select pg_is_in_recovery(), current_setting('primary_slot_name'),
@@ -39,8 +40,11 @@ public final class Slots implements SlotKeeper.SlotAccess {
       """;
 
   /**
- * Whether slot {@code s} is invalidated. Before version 18, a standby can reuse such a slot, which then shows as unreserved (slotfuncs.c, {@code pg_get_replication_slots}). Version 16 reports no reason, so {@code safe_wal_size} distinguishes the cases. Up to version 15, reuse makes the slot valid again.
- */
+   * Whether slot {@code s} is invalidated. Before version 18, a standby can reuse such a slot,
+   * which then shows as unreserved (slotfuncs.c, {@code pg_get_replication_slots}). Version 16
+   * reports no reason, so {@code safe_wal_size} distinguishes the cases. Up to version 15, reuse
+   * makes the slot valid again.
+   */
   public static final String INVALIDATED =
       """
       (coalesce(s.wal_status, '') = 'lost' or to_jsonb(s) ->> 'invalidation_reason' is not null
@@ -67,8 +71,9 @@ public final class Slots implements SlotKeeper.SlotAccess {
       """;
 
   /**
- * Advances only inactive slots, and only forwards. The replay position limits the target only during recovery (PostgreSQL manual, 9.28.4).
- */
+   * Advances only inactive slots, and only forwards. The replay position limits the target only
+   * during recovery (PostgreSQL manual, 9.28.4).
+   */
   private static final String ADVANCE =
       """
       select pg_replication_slot_advance(slot_name, target)
@@ -86,8 +91,9 @@ public final class Slots implements SlotKeeper.SlotAccess {
   private static final String DROP_LOST = DROP + " and " + INVALIDATED;
 
   /**
- * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
- */
+   * Disconnects the user of an invalidated slot, unless commits depend on it: a slow archive could
+   * delay its reconnection (xlogrecovery.c, {@code WaitForWALToBecomeAvailable}).
+   */
   private static final String END_READER =
       """
       with sync as (
@@ -110,9 +116,7 @@ public final class Slots implements SlotKeeper.SlotAccess {
   private static final String IS_FREE =
       "not exists (select from pg_replication_slots where slot_name = '{slot}' and active)";
 
-  /**
- * Uses one statement, because a standby that finds no slot waits seconds before it retries.
- */
+  /** Uses one statement, because a standby that finds no slot waits seconds before it retries. */
   private static final String RENEW =
       """
       with dropped as materialized (
@@ -198,9 +202,7 @@ public final class Slots implements SlotKeeper.SlotAccess {
         RENEW.replace("{slot}", slot));
   }
 
-  /**
- * Ensures that the slot exists and is valid.
- */
+  /** Ensures that the slot exists and is valid. */
   static boolean ensure(Connection connection, String slot) throws SQLException {
     return asked(connection, DROP_LOST, slot) | asked(connection, CREATE, slot, slot);
   }

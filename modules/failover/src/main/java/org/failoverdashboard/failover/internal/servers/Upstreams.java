@@ -28,17 +28,17 @@ import org.failoverdashboard.regions.api.postgres.SettingsFiles;
 import org.failoverdashboard.regions.api.time.Time;
 import org.postgresql.util.PSQLException;
 
-/**
- * Reads, repoints and restores the {@code primary_conninfo} of standbys.
- */
+/** Reads, repoints and restores the {@code primary_conninfo} of standbys. */
 final class Upstreams {
   private static final Logger LOG = System.getLogger(Upstreams.class.getName());
 
   private static final Duration ASK_AGAIN = Duration.ofMillis(20);
 
   /**
- * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An accepted one waits for WAL, writes it, or has differing message timestamps.
- */
+   * Whether the upstream accepted the stream. {@code pg_stat_wal_receiver} shows "streaming" even
+   * for a receiver that is about to be rejected (walreceiver.c, {@code WalReceiverMain}). An
+   * accepted one waits for WAL, writes it, or has differing message timestamps.
+   */
   private static final String LET_IN =
       """
       (exists (
@@ -48,9 +48,7 @@ final class Upstreams {
         select from pg_stat_wal_receiver where last_msg_send_time <> last_msg_receipt_time))\
       """;
 
-  /**
- * Detects Patroni by its sessions, which appear within seconds and are cheap to query.
- */
+  /** Detects Patroni by its sessions, which appear within seconds and are cheap to query. */
   private static final String MANAGER =
       """
       coalesce((select 'Patroni' from pg_stat_get_activity(null)
@@ -65,8 +63,9 @@ final class Upstreams {
   private static final String UPSTREAM = "select current_setting('primary_conninfo'), " + MANAGER;
 
   /**
- * {@link #UPSTREAM} plus slower checks that are needed once per session. The command line overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
- */
+   * {@link #UPSTREAM} plus slower checks that are needed once per session. The command line
+   * overrides {@code ALTER SYSTEM} (PostgreSQL manual, 19.1.4).
+   */
   private static final String FIRST_UPSTREAM =
       """
       select current_setting('primary_conninfo'), {manager},
@@ -76,9 +75,7 @@ final class Upstreams {
       """
           .replace("{manager}", MANAGER);
 
-  /**
- * Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait.
- */
+  /** Occasionally reloads within {@link NodeSql#waitUntil}, to end the standby's retry wait. */
   private static final String END_RETRY_WAIT =
       """
       if i in (10, 20, 40, 80, 200) then
@@ -91,17 +88,13 @@ final class Upstreams {
 
   private static final String STREAMS = "streams";
 
-  /**
- * The node is a returned former primary, which is fenced separately.
- */
+  /** The node is a returned former primary, which is fenced separately. */
   private static final String PRIMARY = "primary";
 
   /** Its replay waits for sessions of clients. */
   private static final String HELD_UP = "held up";
 
-  /**
- * Ignores short waits, which another standby may still end.
- */
+  /** Ignores short waits, which another standby may still end. */
   private static final String AWAITED =
       """
       select case when exists (
@@ -110,9 +103,7 @@ final class Upstreams {
         then current_setting('synchronous_standby_names') else '' end
       """;
 
-  /**
- * The default application name of a WAL receiver (walreceiver.c).
- */
+  /** The default application name of a WAL receiver (walreceiver.c). */
   private static final String USUAL_NAME =
       "select coalesce(nullif(current_setting('cluster_name'), ''), 'walreceiver')";
 
@@ -120,13 +111,12 @@ final class Upstreams {
   private static final String FORBIDDEN = "42501";
 
   /**
- * The errors for a slot that cannot be created: no privilege, all slots in use, or slots disabled (slot.c, {@code ReplicationSlotCreate} and {@code CheckSlotRequirements}).
- */
+   * The errors for a slot that cannot be created: no privilege, all slots in use, or slots disabled
+   * (slot.c, {@code ReplicationSlotCreate} and {@code CheckSlotRequirements}).
+   */
   private static final Set<String> GIVES_NO_SLOT = Set.of(FORBIDDEN, "53400", "55000");
 
-  /**
- * Selects the current user of a slot.
- */
+  /** Selects the current user of a slot. */
   private static final String READER =
       """
       select coalesce((
@@ -139,9 +129,7 @@ final class Upstreams {
   private final Receivers receivers;
   private final Time time;
 
-  /**
- * Caches the system identifier per connection.
- */
+  /** Caches the system identifier per connection. */
   private final Map<Connection, String> databases =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -151,18 +139,14 @@ final class Upstreams {
     this.time = time;
   }
 
-  /**
- * Rejects an unparsable upstream, which could not be repointed after the detach.
- */
+  /** Rejects an unparsable upstream, which could not be repointed after the detach. */
   Servers.Upstream upstream(Node standby) throws ServerException {
     Servers.Upstream upstream = sql.on(standby, this::upstream);
     read(standby, upstream.connection());
     return upstream;
   }
 
-  /**
- * A standby that cannot reload its configuration cannot be detached.
- */
+  /** A standby that cannot reload its configuration cannot be detached. */
   private static void requireReadable(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery(UNREAD)) {
@@ -206,8 +190,9 @@ final class Upstreams {
   }
 
   /**
- * Repoints a standby. Sessions that block its replay are terminated only if the new primary's commits wait for it.
- */
+   * Repoints a standby. Sessions that block its replay are terminated only if the new primary's
+   * commits wait for it.
+   */
   void follow(Node standby, String upstream, Node primary, int after, Duration patience)
       throws ServerException, InterruptedException {
     String towards = towards(upstream, standby, primary);
@@ -261,14 +246,16 @@ final class Upstreams {
   private static String towards(String upstream, Node standby, Node primary)
       throws ServerException {
     if (upstream.isEmpty()) {
-      throw new ServerException(false, standby.name() + " has no known primary_conninfo to repoint");
+      throw new ServerException(
+          false, standby.name() + " has no known primary_conninfo to repoint");
     }
     return read(standby, upstream).to(primary.replicationAddress()).format();
   }
 
   /**
- * A standby cannot stream from a missing slot. If the slot cannot be created, it streams without one.
- */
+   * A standby cannot stream from a missing slot. If the slot cannot be created, it streams without
+   * one.
+   */
   private void ensureSlot(Node standby, String slot, Node primary) throws ServerException {
     try {
       makeSlot(slot, primary);
@@ -284,9 +271,7 @@ final class Upstreams {
     }
   }
 
-  /**
- * Falls back to the control connection, because the new primary may have no free connection.
- */
+  /** Falls back to the control connection, because the new primary may have no free connection. */
   private void makeSlot(String slot, Node primary) throws ServerException {
     try {
       sql.beside(primary, connection -> Slots.ensure(connection, slot));
@@ -299,9 +284,11 @@ final class Upstreams {
   }
 
   /**
- * Handles two standbys that used the same slot name on different upstreams. The second is rejected while the first streams (slot.c, {@code ReplicationSlotAcquire}).
- * @return whether the standby was switched to streaming without a slot
- */
+   * Handles two standbys that used the same slot name on different upstreams. The second is
+   * rejected while the first streams (slot.c, {@code ReplicationSlotAcquire}).
+   *
+   * @return whether the standby was switched to streaming without a slot
+   */
   private boolean leaveToAnother(String slot, Node standby, Node primary) throws ServerException {
     String reader = reader(slot, primary);
     if (reader.isEmpty()
@@ -317,9 +304,7 @@ final class Upstreams {
     return true;
   }
 
-  /**
- * Returns an empty string if the slot is unused or the primary cannot be queried.
- */
+  /** Returns an empty string if the slot is unused or the primary cannot be queried. */
   private String reader(String slot, Node primary) {
     try {
       return sql.beside(
@@ -350,9 +335,7 @@ final class Upstreams {
     } catch (ServerException failed) {
       throw isForbidden(failed)
           ? new ServerException(
-              false,
-              "it cannot use its slot %s (%s): run %s".formatted(slot, why, cure),
-              failed)
+              false, "it cannot use its slot %s (%s): run %s".formatted(slot, why, cure), failed)
           : failed;
     }
     LOG.log(Level.WARNING, "{0} streams without its slot {1} now: {2}", standby.name(), slot, why);
@@ -369,11 +352,16 @@ final class Upstreams {
   }
 
   /**
- * Waits until the standby streams a later timeline.
- * <p>If the upstream changed while the receiver was starting, the standby sleeps for {@code wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used only then.
- * @param helping statements to run during the wait
- * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or another value while in progress
- */
+   * Waits until the standby streams a later timeline.
+   *
+   * <p>If the upstream changed while the receiver was starting, the standby sleeps for {@code
+   * wal_retrieve_retry_interval}. A reload ends that sleep, but affects every process and is used
+   * only then.
+   *
+   * @param helping statements to run during the wait
+   * @return {@link #STREAMS}, {@link #PRIMARY}, {@link #HELD_UP}, or another value while in
+   *     progress
+   */
   private static String turned(Connection connection, int after, String helping)
       throws SQLException {
     String streaming =
@@ -400,8 +388,9 @@ final class Upstreams {
   }
 
   /**
- * Resets the setting if another file has the same value. An {@code ALTER SYSTEM} entry would mask later password changes in that file.
- */
+   * Resets the setting if another file has the same value. An {@code ALTER SYSTEM} entry would mask
+   * later password changes in that file.
+   */
   private void writeBack(Node standby, String upstream) throws ServerException {
     String written =
         """

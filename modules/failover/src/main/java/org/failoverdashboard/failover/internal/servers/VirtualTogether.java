@@ -10,9 +10,7 @@ import org.failoverdashboard.core.plan.ServerException;
 import org.failoverdashboard.core.plan.Together;
 import org.failoverdashboard.regions.api.inventory.Node;
 
-/**
- * Runs a task on several nodes in parallel, with one virtual thread per node.
- */
+/** Runs a task on several nodes in parallel, with one virtual thread per node. */
 public final class VirtualTogether implements Together {
   private final ThreadFactory threads;
 

@@ -93,7 +93,8 @@ final class FenceKeeperIT extends OldPrimary {
     assertThat(told)
         .singleElement()
         .satisfies(event ->
-            assertThat(event.reason()).contains("clients tried to write there while next", "plain ("));
+            assertThat(event.reason())
+                .contains("clients tried to write there while next", "plain ("));
   }
 
   /** One that stands in the catalog is too short for any look, and is taken away by the fence. */
@@ -133,8 +134,7 @@ final class FenceKeeperIT extends OldPrimary {
         .singleElement()
         .satisfies(event ->
             assertThat(event.reason())
-                .contains(
-                    "but acknowledged a commit while next", "These writes will be lost"));
+                .contains("but acknowledged a commit while next", "These writes will be lost"));
 
     leads.set(false);
     keeper.tend();
@@ -191,8 +191,8 @@ final class FenceKeeperIT extends OldPrimary {
       keeper.tend();
       assertThat(told)
           .singleElement()
-          .satisfies(event ->
-              assertThat(event.reason()).contains("may have acknowledged a commit"));
+          .satisfies(
+              event -> assertThat(event.reason()).contains("may have acknowledged a commit"));
       assertThat(bystander.isValid(5)).isTrue();
 
       assertThat(insists("insert into t values (2)")).isTrue();

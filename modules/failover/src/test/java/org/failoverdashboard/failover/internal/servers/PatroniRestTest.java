@@ -194,7 +194,7 @@ class PatroniRestTest implements Inventory {
   void listsEveryNodeWhenNoneResponds() throws InterruptedException {
     patroni.close();
 
-    assertThat(rest.look(cluster).silence()).contains("n1: nobody answers", "n2: nobody answers");
+    assertThat(rest.look(cluster).silence()).contains("n1: cannot connect", "n2: cannot connect");
   }
 
   @Override

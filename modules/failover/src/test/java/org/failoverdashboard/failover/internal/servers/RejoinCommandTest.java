@@ -110,7 +110,7 @@ class RejoinCommandTest {
     Result result = command.run(cluster, old, primary, "pg_old");
 
     assertThat(result.succeeded()).isFalse();
-    assertThat(result.output()).contains("stopped");
+    assertThat(result.output()).contains("timed out");
   }
 
   @Test

@@ -12,8 +12,12 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects from probe results whether another node has replaced the published primary. All methods are pure.
- * <p>A later timeline is not sufficient, because a restored backup also starts one (PostgreSQL manual, 26.3.6 "Timelines"). A writable node is a successor only if it holds all known WAL of the primary, or if the cluster already follows it.
+ * Detects from probe results whether another node has replaced the published primary. All methods
+ * are pure.
+ *
+ * <p>A later timeline is not sufficient, because a restored backup also starts one (PostgreSQL
+ * manual, 26.3.6 "Timelines"). A writable node is a successor only if it holds all known WAL of the
+ * primary, or if the cluster already follows it.
  */
 public final class Succession {
   /**
@@ -23,9 +27,7 @@ public final class Succession {
    */
   private static final int PAGE_OF_WAL = 8_192;
 
-  /**
- * Failures of a server that may still serve other clients.
- */
+  /** Failures of a server that may still serve other clients. */
   private static final Set<FailureKind> SERVING =
       EnumSet.of(
           FailureKind.AUTHENTICATION,
@@ -37,10 +39,11 @@ public final class Succession {
   private Succession() {}
 
   /**
- * Returns the node that has replaced the published primary, if any.
- * @param diagnosis the diagnosis of the published primary
- * @param nowNanos the monotonic clock of the observing instance
- */
+   * Returns the node that has replaced the published primary, if any.
+   *
+   * @param diagnosis the diagnosis of the published primary
+   * @param nowNanos the monotonic clock of the observing instance
+   */
   public static Optional<NodeObservations> of(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
     NodeObservations primary = seen.primary().orElse(null);
@@ -59,17 +62,16 @@ public final class Succession {
     return successors.size() == 1 ? Optional.of(successors.getFirst()) : Optional.empty();
   }
 
-  /**
- * Returns the observations with the current successor stored in them.
- */
+  /** Returns the observations with the current successor stored in them. */
   public static ClusterObservations kept(
       ClusterObservations seen, Diagnosis.Kind diagnosis, long nowNanos) {
     return seen.succeeded(of(seen, diagnosis, nowNanos).map(node -> node.node().id()).orElse(null));
   }
 
   /**
- * Returns a second writable node that was promoted before the published primary started. Without a witness, it may be either a successor or a restored copy.
- */
+   * Returns a second writable node that was promoted before the published primary started. Without
+   * a witness, it may be either a successor or a restored copy.
+   */
   public static Optional<NodeObservations> claimant(ClusterObservations seen) {
     NodeObservations primary = seen.primary().filter(NodeObservations::takesWrites).orElse(null);
     if (primary == null || seen.successor() != null) {
@@ -84,23 +86,20 @@ public final class Succession {
         .findFirst();
   }
 
-  /**
- * Returns the writable nodes other than the published primary.
- */
+  /** Returns the writable nodes other than the published primary. */
   public static List<NodeObservations> strays(ClusterObservations seen) {
     return seen.others().stream().filter(NodeObservations::takesWrites).toList();
   }
 
   /**
- * Returns a standby that was promoted externally while the published primary accepted no writes, even if it lacks data or is unresponsive. Unfencing the primary would then create two writers.
- */
+   * Returns a standby that was promoted externally while the published primary accepted no writes,
+   * even if it lacks data or is unresponsive. Unfencing the primary would then create two writers.
+   */
   public static Optional<NodeObservations> usurper(ClusterObservations seen) {
     return usurpers(seen).findFirst();
   }
 
-  /**
- * Returns every node that qualifies for {@link #usurper}.
- */
+  /** Returns every node that qualifies for {@link #usurper}. */
   public static Stream<NodeObservations> usurpers(ClusterObservations seen) {
     NodeObservations primary = seen.primary().filter(it -> !it.takesWrites()).orElse(null);
     if (primary == null || primary.lastKnown().isEmpty()) {
@@ -116,16 +115,12 @@ public final class Succession {
         .filter(writer -> isCopy(primary, writer) && timeline(writer) > left);
   }
 
-  /**
- * Whether the node accepted writes when it last responded.
- */
+  /** Whether the node accepted writes when it last responded. */
   private static boolean wrote(NodeObservations node) {
     return node.lastKnown().filter(state -> !state.inRecovery() && !state.readOnly()).isPresent();
   }
 
-  /**
- * Excludes a restored backup, which requires a restart.
- */
+  /** Excludes a restored backup, which requires a restart. */
   private static boolean wasStandby(NodeObservations writer) {
     return writer.rise() != null && writer.rise().standby() != null;
   }
@@ -136,8 +131,9 @@ public final class Succession {
   }
 
   /**
- * A detected successor keeps its role until it is published, even if it restarts or the former primary returns.
- */
+   * A detected successor keeps its role until it is published, even if it restarts or the former
+   * primary returns.
+   */
   private static Optional<NodeObservations> seenBefore(ClusterObservations seen, long nowNanos) {
     return Optional.ofNullable(seen.successor())
         .filter(successor -> !successor.equals(seen.cluster().primary()))
@@ -208,9 +204,7 @@ public final class Succession {
         && !standbysHoldMore(seen, timeline(primary), writer);
   }
 
-  /**
- * An external failover manager has already accepted any data loss.
- */
+  /** An external failover manager has already accepted any data loss. */
   private static boolean isLedElsewhere(ClusterObservations seen, NodeObservations writer) {
     return seen.ledElsewhere()
         && roseWithoutPrimary(seen, writer)
@@ -218,8 +212,9 @@ public final class Succession {
   }
 
   /**
- * Whether the node is an independent copy, promoted while the primary kept running. If the promotion time is unreadable, concurrent writability on a later timeline is sufficient.
- */
+   * Whether the node is an independent copy, promoted while the primary kept running. If the
+   * promotion time is unreadable, concurrent writability on a later timeline is sufficient.
+   */
   private static boolean isApart(NodeObservations primary, NodeObservations writer) {
     NodeObservations.Rise rise = writer.rise();
     return rise != null
@@ -230,8 +225,9 @@ public final class Succession {
   }
 
   /**
- * Whether the node started after the writer's promotion. For the published primary, this means that the records are outdated.
- */
+   * Whether the node started after the writer's promotion. For the published primary, this means
+   * that the records are outdated.
+   */
   private static boolean startedAfterPromotionOf(NodeObservations node, NodeObservations writer) {
     Instant promoted = timeline(writer) > timeline(node) ? writer.promotedAt().orElse(null) : null;
     Observation looked = node.latest();
@@ -242,9 +238,7 @@ public final class Succession {
             .isPresent();
   }
 
-  /**
- * Without witnesses, the primary is never diagnosed as dead, so the duration decides.
- */
+  /** Without witnesses, the primary is never diagnosed as dead, so the duration decides. */
   private static boolean lostForLong(
       ClusterObservations seen, NodeObservations primary, long nowNanos) {
     long silent = nowNanos - primary.unusableSince().orElse(nowNanos);
@@ -258,8 +252,10 @@ public final class Succession {
   }
 
   /**
- * Whether the writer holds all WAL last seen on the primary, judged by its position as a standby or by its timeline history. The history is not sufficient for a node that was writable alongside the primary.
- */
+   * Whether the writer holds all WAL last seen on the primary, judged by its position as a standby
+   * or by its timeline history. The history is not sufficient for a node that was writable
+   * alongside the primary.
+   */
   private static boolean holdsAll(
       ClusterObservations seen, NodeObservations primary, NodeObservations writer) {
     ServerState last = primary.lastKnown().orElse(null);
@@ -281,9 +277,7 @@ public final class Succession {
         && !standbysHoldMore(seen, last.timeline(), writer);
   }
 
-  /**
- * The standbys may have replayed WAL that the primary wrote after its last probe.
- */
+  /** The standbys may have replayed WAL that the primary wrote after its last probe. */
   private static boolean standbysHoldMore(
       ClusterObservations seen, int timeline, NodeObservations writer) {
     Lsn left =
@@ -312,9 +306,7 @@ public final class Succession {
         && standby.position().compareTo(last.position()) >= 0;
   }
 
-  /**
- * The probes of the two nodes may have completed out of order.
- */
+  /** The probes of the two nodes may have completed out of order. */
   private static boolean wroteBeside(NodeObservations primary, NodeObservations writer) {
     NodeObservations.Rise rise = writer.rise();
     Observation last = primary.lastAnswer();
@@ -323,9 +315,7 @@ public final class Succession {
             || (wrote(primary) && last != null && last.atNanos() - rise.sinceNanos() >= 0));
   }
 
-  /**
- * Whether the node became writable only after the published primary was lost.
- */
+  /** Whether the node became writable only after the published primary was lost. */
   public static boolean roseWithoutPrimary(ClusterObservations seen, NodeObservations writer) {
     return seen.primary()
         .filter(primary -> primary.lastAnswer() != null)
@@ -333,9 +323,7 @@ public final class Succession {
         .isPresent();
   }
 
-  /**
- * Whether at least one standby responds, and all that respond stream from the writer.
- */
+  /** Whether at least one standby responds, and all that respond stream from the writer. */
   private static boolean othersFollow(ClusterObservations seen, NodeObservations writer) {
     List<NodeObservations> standbys =
         seen.others().stream()
@@ -380,8 +368,9 @@ public final class Succession {
   }
 
   /**
- * Whether a former primary is running again but rejects probes, so that it may accept writes undetected.
- */
+   * Whether a former primary is running again but rejects probes, so that it may accept writes
+   * undetected.
+   */
   public static boolean mayTakeWrites(ClusterObservations seen, NodeObservations node) {
     boolean wasPrimary =
         node.lastAnswer() == null ? seen.replaced().contains(node.node().id()) : wrote(node);
@@ -394,8 +383,9 @@ public final class Succession {
   }
 
   /**
- * Whether the primary has an extra WAL sender with this node's name. The node was then rebuilt as a standby, and its pg_hba.conf rejects probes.
- */
+   * Whether the primary has an extra WAL sender with this node's name. The node was then rebuilt as
+   * a standby, and its pg_hba.conf rejects probes.
+   */
   private static boolean isOneOfItsReceivers(ClusterObservations seen, NodeObservations node) {
     long others =
         seen.others().stream()
@@ -406,9 +396,7 @@ public final class Succession {
         && seen.sendersTo(node).size() > others;
   }
 
-  /**
- * Whether the node rejects probes but may serve other clients.
- */
+  /** Whether the node rejects probes but may serve other clients. */
   public static boolean letsUsNotIn(NodeObservations node) {
     return node.failure().filter(failed -> SERVING.contains(failed.kind())).isPresent();
   }
@@ -424,8 +412,9 @@ public final class Succession {
   }
 
   /**
- * Explains why each other writable node is not adopted. Returns clauses to append to a message, or an empty string.
- */
+   * Explains why each other writable node is not adopted. Returns clauses to append to a message,
+   * or an empty string.
+   */
   public static String whyNobody(ClusterObservations seen) {
     Stream<String> silent =
         usurper(seen).filter(node -> !node.takesWrites()).stream()
@@ -440,14 +429,10 @@ public final class Succession {
         ? ""
         : others.stream()
             .map(other -> "; " + other)
-            .collect(
-                Collectors.joining(
-                    "", "", "; adopt the node whose data you want to keep"));
+            .collect(Collectors.joining("", "", "; adopt the node whose data you want to keep"));
   }
 
-  /**
- * Explains why a writable node is not adopted, as a clause that follows its name.
- */
+  /** Explains why a writable node is not adopted, as a clause that follows its name. */
   public static String whyNotFollowed(ClusterObservations seen, NodeObservations writer) {
     NodeObservations primary = seen.primary().orElse(null);
     if (primary == null) {

@@ -6,7 +6,8 @@ import java.time.Duration;
 import org.failoverdashboard.regions.api.inventory.Node;
 
 /**
- * Provides SQL connections to nodes. Each node has one control connection, separate from the probe connection, which stays open and serves one caller at a time.
+ * Provides SQL connections to nodes. Each node has one control connection, separate from the probe
+ * connection, which stays open and serves one caller at a time.
  */
 public interface NodeConnections {
   /** Work on a connection in auto-commit mode; must not close it. */
@@ -16,24 +17,29 @@ public interface NodeConnections {
   }
 
   /**
- * Runs the work on the control connection, which is opened on demand and discarded after a failure.
- * @param timeout applies to acquiring the connection and to each response
- * @throws SQLException from the driver, or with SQLSTATE 57014 if the connection stayed busy
- */
+   * Runs the work on the control connection, which is opened on demand and discarded after a
+   * failure.
+   *
+   * @param timeout applies to acquiring the connection and to each response
+   * @throws SQLException from the driver, or with SQLSTATE 57014 if the connection stayed busy
+   */
   <T> T with(Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /**
- * Runs the work on a new connection, which also tests authentication.
- * @param timeout applies to each response after connecting
- */
+   * Runs the work on a new connection, which also tests authentication.
+   *
+   * @param timeout applies to each response after connecting
+   */
   <T> T afresh(Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /** Runs the work in another database of the node, on a connection opened for it alone. */
   <T> T in(String database, Node node, Duration timeout, Work<T> work) throws SQLException;
 
   /**
- * Opens an idle replication connection, which occupies a WAL sender. The caller closes it.
- * @throws SQLException with SQLSTATE 53300 if no sender is free, or 42501 without the REPLICATION attribute
- */
+   * Opens an idle replication connection, which occupies a WAL sender. The caller closes it.
+   *
+   * @throws SQLException with SQLSTATE 53300 if no sender is free, or 42501 without the REPLICATION
+   *     attribute
+   */
   Connection asReceiver(Node node) throws SQLException;
 }

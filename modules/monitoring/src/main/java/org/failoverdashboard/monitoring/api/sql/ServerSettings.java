@@ -3,43 +3,38 @@ package org.failoverdashboard.monitoring.api.sql;
 import java.util.List;
 
 /**
- * SQL fragments that read server-wide settings and their role and database overrides. {@code current_setting} alone returns the session's value after those overrides (PostgreSQL manual, 20.1.3).
+ * SQL fragments that read server-wide settings and their role and database overrides. {@code
+ * current_setting} alone returns the session's value after those overrides (PostgreSQL manual,
+ * 20.1.3).
  */
 public final class ServerSettings {
-  /**
- * True if the session's role or database overrides the read-only default.
- */
+  /** True if the session's role or database overrides the read-only default. */
   public static final String OVERRIDDEN = overridden("default_transaction_read_only");
 
   /**
- * Where the session can read the server's read-only default: {@code session}, {@code files}, or {@code nowhere} if it lacks the privileges.
- */
+   * Where the session can read the server's read-only default: {@code session}, {@code files}, or
+   * {@code nowhere} if it lacks the privileges.
+   */
   public static final String READ_ONLY_SOURCE = source(OVERRIDDEN);
 
-  /**
- * The same for {@code synchronous_commit}.
- */
+  /** The same for {@code synchronous_commit}. */
   public static final String COMMIT_SOURCE = source(overridden("synchronous_commit"));
 
-  /**
- * The placeholder for an unreadable {@code synchronous_commit}.
- */
+  /** The placeholder for an unreadable {@code synchronous_commit}. */
   public static final String UNREAD = "unread";
 
-  /**
- * The prefix of {@code synchronous_standby_names} on a fenced server.
- */
+  /** The prefix of {@code synchronous_standby_names} on a fenced server. */
   private static final String FENCE = "\"failover-dashboard: nobody, ";
 
-  /**
- * Whether the server is fenced. Needs no privileges.
- */
+  /** Whether the server is fenced. Needs no privileges. */
   public static final String FENCED =
       "(current_setting('synchronous_standby_names') like '" + FENCE + "%')";
 
   /**
- * Selects the role and database overrides of read-only mode and synchronous commit: {@code owner} in {@code ALTER} syntax, {@code name}, {@code value} and {@code off}. Omits owners that cannot have sessions.
- */
+   * Selects the role and database overrides of read-only mode and synchronous commit: {@code owner}
+   * in {@code ALTER} syntax, {@code name}, {@code value} and {@code off}. Omits owners that cannot
+   * have sessions.
+   */
   public static final String OF_OWNERS =
       """
       select s.setrole, s.setdatabase,
@@ -64,8 +59,9 @@ public final class ServerSettings {
       """;
 
   /**
- * Selects {@code name} and {@code setting} of those settings on the command line. They override the files, and {@code ALTER ROLE ALL} overrides them (PostgreSQL's guc.h, {@code GucSource}).
- */
+   * Selects {@code name} and {@code setting} of those settings on the command line. They override
+   * the files, and {@code ALTER ROLE ALL} overrides them (PostgreSQL's guc.h, {@code GucSource}).
+   */
   public static final String OF_COMMAND_LINE =
       """
       select name, setting from pg_settings
@@ -93,15 +89,13 @@ public final class ServerSettings {
   /** {@link #COMMIT} for a session whose override hides the command line. Takes no locks. */
   public static final String COMMIT_IN_FILES = inFiles("synchronous_commit", COMMIT_LEVEL, "'on'");
 
-  /**
- * The monitoring role, unless it is the bootstrap superuser, which other clients also use.
- */
+  /** The monitoring role, unless it is the bootstrap superuser, which other clients also use. */
   private static final String OURS_ALONE =
       "(select oid from pg_roles where rolname = session_user and oid <> 10)";
 
   /**
- * Whether a database, or a role other than the monitoring role, overrides a read-only default.
- */
+   * Whether a database, or a role other than the monitoring role, overrides a read-only default.
+   */
   public static final String SOMEBODY_WRITES =
       """
       exists (select from (%s) own
@@ -109,21 +103,19 @@ public final class ServerSettings {
       """
           .formatted(OF_OWNERS, OURS_ALONE);
 
-  /**
- * The suffix for an owner whose commits wait for a standby's write but not its flush.
- */
+  /** The suffix for an owner whose commits wait for a standby's write but not its flush. */
   private static final String WRITTEN = " (remote_write)";
 
-  /**
- * On a fenced server, {@code remote_write} commits block too.
- */
+  /** On a fenced server, {@code remote_write} commits block too. */
   private static final String WAITS_FOR_A_DISK =
       "in ('on', 'remote_apply', 'true', 'yes', '1', case when %s then 'remote_write' else 'on' end)"
           .formatted(FENCED);
 
   /**
- * Returns SQL for the array of roles, databases and subscriptions whose commits do not wait for a standby's flush, except the monitoring role. Subscriptions default to off, and before version 14 their setting is not publicly readable.
- */
+   * Returns SQL for the array of roles, databases and subscriptions whose commits do not wait for a
+   * standby's flush, except the monitoring role. Subscriptions default to off, and before version
+   * 14 their setting is not publicly readable.
+   */
   public static String exempt(int versionNumber) {
     return """
     (select coalesce(array_agg(owner order by owner), '{}') from (
@@ -141,9 +133,7 @@ public final class ServerSettings {
             versionNumber < 140_000 ? "true" : "lower(subsynccommit) not " + WAITS_FOR_A_DISK);
   }
 
-  /**
- * Returns the exempt owners whose commits are acknowledged without any standby.
- */
+  /** Returns the exempt owners whose commits are acknowledged without any standby. */
   public static List<String> waitingForNobody(List<String> exempt) {
     return exempt.stream().filter(owner -> !owner.endsWith(WRITTEN)).toList();
   }
@@ -176,9 +166,7 @@ public final class ServerSettings {
         .formatted(overridden);
   }
 
-  /**
- * Whether this {@code synchronous_standby_names} value is a fence.
- */
+  /** Whether this {@code synchronous_standby_names} value is a fence. */
   public static boolean isFence(String synchronousStandbyNames) {
     return synchronousStandbyNames.startsWith(FENCE);
   }

@@ -1,18 +1,16 @@
 package org.failoverdashboard.monitoring.api.sql;
 
-/**
- * SQL fragments that read the timeline of a standby without a WAL receiver.
- */
+/** SQL fragments that read the timeline of a standby without a WAL receiver. */
 public final class StandbyTimeline {
-  /**
- * The timeline in the control file, which is at least that of the last restartpoint.
- */
+  /** The timeline in the control file, which is at least that of the last restartpoint. */
   public static final String RECORDED =
       "(select min_recovery_end_timeline from pg_control_recovery())";
 
   /**
- * The highest timeline among the WAL file names; null on timeline 1. Files without a history file come from an incomplete promotion and are ignored. Preallocated files use the timeline being replayed (xlog.c, {@code CreateRestartPoint}). Requires {@code pg_monitor}.
- */
+   * The highest timeline among the WAL file names; null on timeline 1. Files without a history file
+   * come from an incomplete promotion and are ignored. Preallocated files use the timeline being
+   * replayed (xlog.c, {@code CreateRestartPoint}). Requires {@code pg_monitor}.
+   */
   public static final String RECEIVED =
       """
       (with wal as materialized (select name from pg_ls_waldir())
