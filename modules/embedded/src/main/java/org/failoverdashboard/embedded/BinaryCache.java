@@ -59,11 +59,11 @@ public final class BinaryCache {
     if (url == null) {
       throw new EmbeddedServerException(
           Reason.UNPACK_FAILED,
-          "There is no server program for this machine (looked for "
+          "No server binary was found for this platform (expected "
               + resource
-              + "). Linux and macOS on amd64 or arm64 are supported; there, whoever runs the"
-              + " program must be able to read the libraries of whoever built it: build it as the"
-              + " same user.");
+              + "). Linux and macOS on amd64 or arm64 are supported. On those platforms,"
++ " build and run Failover Dashboard as the same user, so that its"
++ " libraries are readable.");
     }
     try {
       createOwnDirectory();
@@ -114,7 +114,7 @@ public final class BinaryCache {
     }
     if (Platform.ownerOf(directory) != Platform.uid()) {
       throw new IOException(
-          "it belongs to " + Files.getOwner(directory) + " and must be your own; remove it");
+          "it belongs to " + Files.getOwner(directory) + ", not to the current user. Remove it and try again.");
     }
   }
 

@@ -52,7 +52,7 @@ public final class CertificateAuthority {
       Files.writeString(authority.file(), pem(authority.opened().getCertificate(SELF)));
       return authority;
     } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("Cannot make an authority in " + directory, e);
+      throw new IllegalStateException("Cannot create a certificate authority in " + directory, e);
     }
   }
 

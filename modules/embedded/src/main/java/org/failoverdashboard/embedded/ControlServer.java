@@ -40,7 +40,8 @@ public final class ControlServer implements AutoCloseable {
           Reason.NOT_STARTED,
           "There is no control database in "
               + settings.directory()
-              + ". Name the program's directory with --data, or its database by FAILOVER_DB_HOST.");
+              + ". Specify the data directory with --data, or an external database with"
++ " FAILOVER_DB_HOST.");
     }
     ProgramSecrets.requireThoseOf(settings);
     ProgramSecrets secrets = ProgramSecrets.in(settings.directory());

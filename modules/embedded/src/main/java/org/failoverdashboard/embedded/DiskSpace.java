@@ -26,7 +26,7 @@ public final class DiskSpace {
     if (left < megabytes) {
       throw new EmbeddedServerException(
           Reason.DISK_FULL,
-          "%s needs about %d MB, and the disk that holds %s has %d MB left: free some space, or name a directory on another disk."
+          "%s needs about %d MB, but the disk that holds %s has %d MB left. Free some space, or use a directory on another disk."
               .formatted(what, megabytes, directory, left));
     }
   }

@@ -65,7 +65,7 @@ public final class EarlierControl {
               .map(earlier -> new EarlierControl(settings, place, earlier.home()))
           : Optional.empty();
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot look at " + place, e);
+      throw new UncheckedIOException("Cannot access " + place, e);
     }
   }
 
@@ -101,7 +101,7 @@ public final class EarlierControl {
         Files.write(place.resolveSibling(PROVED), copies(place));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot look for copies of " + place, e);
+      throw new UncheckedIOException("Cannot list the copies of " + place, e);
     }
   }
 
@@ -159,7 +159,7 @@ public final class EarlierControl {
     if (Files.exists(copy)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "%s is left of an earlier upgrade, and nothing is written over: move it away, or remove it if nobody needs it."
+          "%s remains from an earlier upgrade and will not be overwritten. Move it, or delete it if it is no longer needed."
               .formatted(copy));
     }
   }

@@ -31,7 +31,7 @@ record Initdb(PostgresSettings settings) {
       initdb(beside);
       Files.move(beside, data, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot make the data directory " + data, settings, e);
+      throw PostgresFailures.of("Cannot create the data directory " + data, settings, e);
     }
   }
 
@@ -41,7 +41,7 @@ record Initdb(PostgresSettings settings) {
     try {
       await(List.of("--sync-only", "--pgdata=" + data.toAbsolutePath()));
     } catch (IOException e) {
-      throw PostgresFailures.of("Cannot put " + data + " on the disk", settings, e);
+      throw PostgresFailures.of("Cannot flush " + data + " to disk", settings, e);
     }
   }
 
@@ -89,9 +89,10 @@ record Initdb(PostgresSettings settings) {
     if (parent != null && !settings.user().canEnter(parent)) {
       throw new EmbeddedServerException(
           Reason.UNREACHABLE_DIRECTORY,
-          "PostgreSQL does not run as root, and another user cannot enter "
+          "PostgreSQL cannot run as root, and other users cannot access "
               + parent
-              + ": choose a directory that everybody may enter, or run this as a normal user.");
+              + ". Choose a directory that all users can access, or run this command as a"
++ " normal user.");
     }
   }
 }

@@ -47,12 +47,12 @@ public final class NewControlServer implements AutoCloseable {
     if (Files.exists(place)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "There is a control database in "
+          "A control database already exists in "
               + settings.directory()
-              + " already, and nothing is written over: name another directory with --data, or move"
-              + " "
+              + " and will not be overwritten. Specify another directory with --data, or"
++ " move "
               + place
-              + " away.");
+              + " elsewhere.");
     }
     return begin(settings, time);
   }
@@ -112,7 +112,7 @@ public final class NewControlServer implements AutoCloseable {
     try {
       EarlierControl.endRenaming(place);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot look at " + place, e);
+      throw new UncheckedIOException("Cannot access " + place, e);
     }
   }
 

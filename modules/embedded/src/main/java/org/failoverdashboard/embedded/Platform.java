@@ -55,11 +55,11 @@ public final class Platform {
       if (!owner.matches("\\d+|nobody")) {
         throw new EmbeddedServerException(
             Reason.NOT_STARTED,
-            "%s belongs to the user %s, who could not read what root leaves there. Nothing was changed: sudo -u %s ./failover ..."
+            "%s belongs to the user %s, who could not read files created by root. Nothing was changed. Run: sudo -u %s ./failover ..."
                 .formatted(directory, owner, owner));
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot look at " + directory, e);
+      throw new UncheckedIOException("Cannot access " + directory, e);
     }
   }
 
@@ -84,7 +84,8 @@ public final class Platform {
     } catch (UnknownHostException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "This host has no name: say by FAILOVER_OBSERVER how to call this observer.",
+          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this"
++ " instance.",
           e);
     }
   }

@@ -17,9 +17,9 @@ final class PortOwner {
   static String taken(int port, String variable) {
     return "Port "
         + port
-        + " is taken"
-        + pid(port).map(PortOwner::description).orElse(" by another program")
-        + ". End it, or choose another port, for example: "
+        + " is in use"
+        + pid(port).map(PortOwner::description).orElse(" by another process")
+        + ". Stop that process, or choose another port, for example: "
         + variable
         + "="
         + (port + 1)

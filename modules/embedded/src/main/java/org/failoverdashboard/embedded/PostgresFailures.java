@@ -22,9 +22,9 @@ final class PostgresFailures {
         Reason.PORT_TAKEN,
         "Port "
             + settings.port()
-            + " is taken by another program; PostgreSQL "
+            + " is in use by another process, but PostgreSQL "
             + settings.name()
-            + " needs it. End that program or choose another port.");
+            + " needs it. Stop that process or choose another port.");
   }
 
   static EmbeddedServerException of(String what, PostgresSettings settings, IOException e) {
@@ -37,8 +37,9 @@ final class PostgresFailures {
       return new EmbeddedServerException(
           Reason.NOT_STARTED,
           what
-              + ": this machine has no room for more shared memory or semaphores. Servers that were"
-              + " killed leave theirs behind: ipcs lists them, ipcrm removes them.",
+              + ": this machine has run out of shared memory or semaphores. Killed"
++ " servers do not release them. List them with ipcs and remove them with"
++ " ipcrm.",
           e);
     }
     if (message.contains("No space left on device")) {
@@ -51,7 +52,7 @@ final class PostgresFailures {
     if (version.find()) {
       return new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "The data in %s are of PostgreSQL %s, and this release brings PostgreSQL %s, which cannot read them. Nothing of them was changed. Back them up with the release that wrote them (./failover backup FILE), and restore that with this one into a new directory with the same secrets.properties (./failover restore FILE --data DIR)."
+          "The data in %s was written by PostgreSQL %s. This release includes PostgreSQL %s, which cannot read it. Nothing was changed. Create a backup with the release that wrote the data (./failover backup FILE). Then use this release to restore it into a new directory with the same secrets.properties (./failover restore FILE --data DIR)."
               .formatted(settings.dataDirectory(), version.group(1), version.group(2)),
           e);
     }

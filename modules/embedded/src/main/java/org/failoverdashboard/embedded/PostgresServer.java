@@ -243,7 +243,7 @@ public final class PostgresServer implements AutoCloseable {
     long limit = time.nanoTime() + START_LIMIT.toNanos();
     while (!directory.saysReady(started.pid())) {
       if (!started.isAlive()) {
-        throw new IOException("it ended at once:\n" + started.logTail());
+        throw new IOException("it exited during startup:\n" + started.logTail());
       }
       if (time.nanoTime() - limit > 0) {
         started.killTree();
@@ -259,7 +259,7 @@ public final class PostgresServer implements AutoCloseable {
       time.sleep(POLL);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while PostgreSQL " + settings.name() + " started", e);
+      throw new IOException("interrupted while PostgreSQL " + settings.name() + " was starting", e);
     }
   }
 
@@ -286,11 +286,11 @@ public final class PostgresServer implements AutoCloseable {
     if (pid.flatMap(ProcessHandle::of).filter(PostgresServer::isPostgres).isPresent()) {
       throw new EmbeddedServerException(
           Reason.ALREADY_RUNNING,
-          "A PostgreSQL (process "
+          "PostgreSQL (process "
               + pid.get()
-              + ") already runs on "
+              + ") is already running in "
               + dataDirectory()
-              + ": end it first, or name another directory.");
+              + ". Stop it first, or use another directory.");
     }
     directory.removePostmasterPid();
   }
@@ -303,7 +303,7 @@ public final class PostgresServer implements AutoCloseable {
   private ChildProcess running() {
     ChildProcess running = process;
     if (running == null || !running.isAlive()) {
-      throw new IllegalStateException("PostgreSQL " + settings.name() + " does not run");
+      throw new IllegalStateException("PostgreSQL " + settings.name() + " is not running");
     }
     return running;
   }

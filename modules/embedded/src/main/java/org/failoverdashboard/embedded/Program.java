@@ -55,7 +55,7 @@ public final class Program implements AutoCloseable {
    * @throws EmbeddedServerException with a sentence for people
    */
   public static void require(ProgramSettings settings) {
-    DiskSpace.require(settings.directory(), MEGABYTES, "The program");
+    DiskSpace.require(settings.directory(), MEGABYTES, "Failover Dashboard");
     LibertyServer.refusePorts(settings.environment(), settings.httpPort(), settings.httpsPort());
     if (hasToGetReady(settings)) {
       LibertyServer.strangeAddress("http", settings.environment())

@@ -63,7 +63,7 @@ public record ProgramSecrets(
       generated.write(file);
       return generated;
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot keep the secrets in " + file, e);
+      throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
     }
   }
 
@@ -107,7 +107,7 @@ public record ProgramSecrets(
         && !areIn(directory)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "The control database in %s does not open without its %s. Nothing was changed: copy that file from where the data were before, or restore a backup into a new directory (./failover restore FILE --data DIR)."
+          "The control database in %s cannot be opened without its %s. Nothing was changed. Copy that file from the original data directory, or restore a backup into a new directory (./failover restore FILE --data DIR)."
               .formatted(directory, FILE));
     }
   }
@@ -134,7 +134,7 @@ public record ProgramSecrets(
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
       return changed;
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot keep the secrets in " + file, e);
+      throw new UncheckedIOException("Cannot read or write the secrets file " + file, e);
     }
   }
 
@@ -159,7 +159,7 @@ public record ProgramSecrets(
       byte[] digest = mac.doFinal(role.getBytes(StandardCharsets.UTF_8));
       return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java platform has " + HMAC, e);
+      throw new IllegalStateException("The Java runtime does not support " + HMAC, e);
     }
   }
 
@@ -197,7 +197,7 @@ public record ProgramSecrets(
     try {
       return value == null ? null : Instant.parse(value);
     } catch (DateTimeParseException e) {
-      throw new IOException(file + " has no moment as " + name + ", but " + value, e);
+      throw new IOException(file + " has an invalid timestamp in " + name + ": " + value, e);
     }
   }
 

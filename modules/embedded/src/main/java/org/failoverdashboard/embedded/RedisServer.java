@@ -52,8 +52,8 @@ public final class RedisServer implements AutoCloseable {
           Reason.PORT_TAKEN,
           "Port "
               + port()
-              + " is taken by another program; Redis needs it. End that program or choose another"
-              + " port.");
+              + " is in use by another process, but Redis needs it. Stop that process or"
++ " choose another port.");
     }
     try {
       ChildProcess started = launch();
@@ -155,13 +155,13 @@ public final class RedisServer implements AutoCloseable {
     while (!answersPing()) {
       if (!started.isAlive() || time.nanoTime() - limit > 0) {
         started.killTree();
-        throw new IOException("it does not answer:\n" + started.logTail());
+        throw new IOException("it does not respond:\n" + started.logTail());
       }
       try {
         time.sleep(POLL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while Redis started", e);
+        throw new IOException("interrupted while Redis was starting", e);
       }
     }
   }

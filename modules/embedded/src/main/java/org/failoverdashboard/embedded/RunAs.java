@@ -92,7 +92,7 @@ public sealed interface RunAs {
           Files.setAttribute(file, "unix:gid", gid, LinkOption.NOFOLLOW_LINKS);
         }
       } catch (IOException e) {
-        throw new UncheckedIOException("Cannot give " + path + " to uid " + uid, e);
+        throw new UncheckedIOException("Cannot change the owner of " + path + " to uid " + uid, e);
       }
     }
 

@@ -40,7 +40,7 @@ public enum Signal {
       int failed =
           (int) KILL.invokeExact(Math.toIntExact(receiver.pid()), ON_MAC ? onMac : onLinux);
       if (failed != 0 && receiver.isAlive()) {
-        throw new IllegalStateException("Signal " + this + " does not reach " + receiver.pid());
+        throw new IllegalStateException("Cannot send signal " + this + " to process " + receiver.pid());
       }
     } catch (RuntimeException | Error e) {
       throw e;

@@ -63,13 +63,14 @@ public class AlertsResource {
 
   @GET
   @Operation(
-      summary = "What somebody has to know now, and what was over lately",
+      summary = "List open and recently resolved alerts",
       description =
-          "The kinds are listed in docs/alerts.md. Times are those of the observer. Of a moment of the"
-              + " past only what was open then is told, for 90 days after it ended.")
-  @APIResponse(responseCode = "200", description = "Open alerts, and the last ones that ended")
+          "Alert kinds are listed in docs/alerts.md. Times come from the instance's"
++ " clock. With as_of, only the alerts that were open at that time are"
++ " returned. Resolved alerts are kept for 90 days.")
+  @APIResponse(responseCode = "200", description = "Open and recently resolved alerts")
   public AlertList list(
-      @Parameter(description = "ISO-8601, such as 2026-11-24T12:00:00Z; now without it")
+      @Parameter(description = "ISO-8601, such as 2026-11-24T12:00:00Z. Default: now")
           @QueryParam("as_of")
           @Nullable String asOf) {
     if (asOf != null) {
@@ -85,9 +86,9 @@ public class AlertsResource {
   @POST
   @Path("{id}/acknowledge")
   @Operation(
-      summary = "Say that you look after an alert",
-      description = "Nobody is reminded of it any more; that it is over is told all the same.")
-  @APIResponse(responseCode = "200", description = "The alert, with you")
+      summary = "Acknowledge an alert",
+      description = "Stops reminders. A notification is still sent when the alert resolves.")
+  @APIResponse(responseCode = "200", description = "The acknowledged alert")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Alert acknowledge(@PathParam("id") String id, @Nullable ReasonForm form) {
     UUID wanted = PathIds.uuid("id", "an alert's", id);
@@ -96,7 +97,7 @@ public class AlertsResource {
             .filter(open -> open.id().equals(wanted))
             .findFirst()
             .orElseThrow(
-                () -> new NotFoundException("There is no open alert " + id + "; it may be over."));
+                () -> new NotFoundException("There is no open alert " + id + ". It may have been resolved."));
     if (!sees(caller.commanded(), alert)) {
       String asked = "acknowledge " + alert.key();
       gate.denied(caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);

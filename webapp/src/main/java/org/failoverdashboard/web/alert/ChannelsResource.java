@@ -48,8 +48,8 @@ public class ChannelsResource {
   @GET
   @Path("channels")
   @Operation(
-      summary = "Where alerts are sent, and how that goes",
-      description = "Addresses are shown without what may be a secret.")
+      summary = "List notification channels and their delivery status",
+      description = "Parts of an address that may be secret are omitted.")
   @APIResponse(responseCode = "200", description = "All channels, by name")
   public Items<Channel> channels() {
     return new Items<>(channels.all());
@@ -58,11 +58,12 @@ public class ChannelsResource {
   @PUT
   @Path("channels/{name}")
   @Operation(
-      summary = "Make a channel, or change the one of that name",
+      summary = "Create or update a notification channel",
       description =
-          "An address is enough for Slack, Teams, an Alertmanager and webhooks; PagerDuty wants its"
-              + " routing key as secret, mail a server, a sender and who gets it. What is left out"
-              + " stays as it was, unless the address is at another host. See docs/alerts.md.")
+          "Slack, Teams, Alertmanager and webhook channels need only an address."
++ " PagerDuty needs its routing key as the secret. Email needs a server, a"
++ " sender and recipients. Omitted fields keep their values, unless the address"
++ " changes to another host. See docs/alerts.md.")
   @APIResponse(responseCode = "200", description = "The channel")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Channel save(@PathParam("name") String name, @Nullable ChannelForm form) {
@@ -71,24 +72,24 @@ public class ChannelsResource {
 
   @DELETE
   @Path("channels/{name}")
-  @Operation(summary = "Send no more alerts there")
-  @APIResponse(responseCode = "204", description = "It is gone")
+  @Operation(summary = "Delete a notification channel")
+  @APIResponse(responseCode = "204", description = "Deleted")
   public void delete(@PathParam("name") String name) {
     channels.delete(name, caller.actor());
   }
 
   @POST
   @Path("channels/{name}/test")
-  @Operation(summary = "Send something there now, and say what came back")
-  @APIResponse(responseCode = "200", description = "Whether it was taken, and what was said")
+  @Operation(summary = "Send a test notification")
+  @APIResponse(responseCode = "200", description = "The delivery result and the receiver's response")
   public Tried test(@PathParam("name") String name) {
     return channels.test(name, caller.actor());
   }
 
   @GET
   @Path("routes")
-  @Operation(summary = "Which alerts go to which channels; without any, all go to all")
-  @APIResponse(responseCode = "200", description = "All routes in their order")
+  @Operation(summary = "List alert routes; without routes, every alert goes to all channels")
+  @APIResponse(responseCode = "200", description = "All routes in evaluation order")
   public Items<Route> routes() {
     return new Items<>(channels.routes());
   }
@@ -96,11 +97,11 @@ public class ChannelsResource {
   @PUT
   @Path("routes")
   @Operation(
-      summary = "Put these routes in the place of all there are",
+      summary = "Replace all alert routes",
       description =
-          "The first that fits an alert counts, and those below it where it says go_on. What fits"
-              + " none goes to all channels.")
-  @APIResponse(responseCode = "200", description = "All routes in their order")
+          "The first matching route applies. If it sets go_on, later routes are also"
++ " evaluated. An alert that matches no route goes to all channels.")
+  @APIResponse(responseCode = "200", description = "All routes in evaluation order")
   public Items<Route> route(@Nullable List<@Nullable Route> routes) {
     return new Items<>(channels.route(routes, caller.actor()));
   }
@@ -108,13 +109,14 @@ public class ChannelsResource {
   @GET
   @Path("hearers")
   @Operation(
-      summary = "Who would hear of an alert of that kind now",
+      summary = "Preview the recipients of an alert",
       description =
-          "By channels, routes and silences as they are, without sending anything. Of a cluster its"
-              + " tags and the region of its primary count. Nobody hears of what is silenced.")
+          "Evaluates the current channels, routes and silences without sending"
++ " anything. A cluster is matched by its tags and the region of its primary. A"
++ " silenced alert has no recipients.")
   @APIResponse(
       responseCode = "200",
-      description = "The channels; after_minutes is when one hears of what nobody looks after")
+      description = "The channels; after_minutes is the escalation delay for an unacknowledged alert")
   public Items<Hearer> hearers(
       @QueryParam("kind") @Nullable String kind, @QueryParam("cluster") @Nullable String cluster) {
     return new Items<>(channels.hearers(kind, cluster));
@@ -122,8 +124,8 @@ public class ChannelsResource {
 
   @GET
   @Path("silences")
-  @Operation(summary = "What nobody is told of for now")
-  @APIResponse(responseCode = "200", description = "Silences that last, the first to end first")
+  @Operation(summary = "List active silences")
+  @APIResponse(responseCode = "200", description = "Active silences, ordered by expiry")
   public Items<Silence> silences() {
     return new Items<>(channels.silences());
   }
@@ -131,8 +133,8 @@ public class ChannelsResource {
   @POST
   @Path("silences")
   @Operation(
-      summary = "Have nobody told of some alerts for a while",
-      description = "They are shown all the same. minutes and reason are required.")
+      summary = "Silence matching alerts for a limited time",
+      description = "Silenced alerts are still displayed. The fields minutes and reason are required.")
   @APIResponse(responseCode = "200", description = "The silence")
   public Silence silence(@Nullable SilenceForm form) {
     return channels.silence(form, caller.actor());
@@ -141,7 +143,7 @@ public class ChannelsResource {
   @DELETE
   @Path("silences/{id}")
   @Operation(summary = "End a silence now")
-  @APIResponse(responseCode = "204", description = "It has ended")
+  @APIResponse(responseCode = "204", description = "The silence has ended")
   public void endSilence(@PathParam("id") String id) {
     channels.endSilence(PathIds.uuid("id", "a silence's", id), caller.actor());
   }

@@ -41,7 +41,7 @@ public record AuditFilter(
     Instant begin = at("from", from, wrong);
     Instant end = at("to", to, wrong);
     if (begin != null && end != null && !begin.isBefore(end)) {
-      wrong.add(new Violation("from", "must be before `to`; the range holds nothing"));
+      wrong.add(new Violation("from", "must be before `to`; the range is empty"));
     }
     List<String> words = words(wrong);
     InvalidInputException.throwIfAny(wrong);
@@ -56,7 +56,7 @@ public record AuditFilter(
       wrong.add(
           new Violation(
               "text",
-              "must hold 1 to " + MOST_WORDS + " words of letters and digits, was " + given));
+              "must contain 1 to " + MOST_WORDS + " words of letters and digits, was " + given));
     }
     return words;
   }

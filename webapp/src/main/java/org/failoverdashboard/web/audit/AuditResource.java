@@ -55,7 +55,7 @@ public class AuditResource {
 
   @GET
   @Produces(MediaType.APPLICATION_JSON)
-  @Operation(summary = "What people and keys did or tried, newest first")
+  @Operation(summary = "Search the audit log, newest first")
   @APIResponse(responseCode = "200", description = "A page of events")
   public Page<EventItem> page(@BeanParam AuditParameters filter, @BeanParam PageQuery page) {
     AuditQuery query = filter.query(caller.audited());
@@ -70,9 +70,9 @@ public class AuditResource {
   @Path("export")
   @Produces({"text/csv", "application/jsonl", MediaType.APPLICATION_JSON})
   @Operation(
-      summary = "All of it as a file, newest first",
-      description = "Streamed. A connection that ends early means that the file is not complete.")
-  @APIResponse(responseCode = "200", description = "CSV with a header, or a JSON object a line")
+      summary = "Export the audit log, newest first",
+      description = "The response is streamed. If the connection closes early, the file is incomplete.")
+  @APIResponse(responseCode = "200", description = "CSV with a header, or one JSON object per line")
   public Response export(
       @BeanParam AuditParameters filter,
       @Parameter(description = "csv or jsonl") @QueryParam("format") @DefaultValue("csv")
@@ -115,23 +115,23 @@ public class AuditResource {
   /** The filters of the audit in an address. Read by hand: a bad value is a 400 that says why. */
   public static class AuditParameters {
     @QueryParam("actor")
-    @Parameter(description = "The name of a person or a key")
+    @Parameter(description = "The name of a user or an API key")
     @Nullable String actor;
 
     @QueryParam("object")
-    @Parameter(description = "What it was about: cluster:orders, orders, orders/orders-us-east-1")
+    @Parameter(description = "The affected object, such as cluster:orders, orders or orders/orders-us-east-1")
     @Nullable String object;
 
     @QueryParam("from")
-    @Parameter(description = "Only from this moment on: 2026-11-24T12:00:00Z")
+    @Parameter(description = "Start time (inclusive), such as 2026-11-24T12:00:00Z")
     @Nullable String from;
 
     @QueryParam("to")
-    @Parameter(description = "Only before this moment")
+    @Parameter(description = "End time (exclusive)")
     @Nullable String to;
 
     @QueryParam("text")
-    @Parameter(description = "Words, or beginnings of words, that must all stand in the event")
+    @Parameter(description = "Words or word prefixes that must all occur in the event")
     @Nullable String text;
 
     /**

@@ -34,15 +34,15 @@ public class ControlDatabaseCheck implements HealthCheck {
   public HealthCheckResponse call() {
     Future<Boolean> answer = executor.submit(this::answers);
     try {
-      return answer.get(PATIENCE_S, TimeUnit.SECONDS) ? up() : down("no answer");
+      return answer.get(PATIENCE_S, TimeUnit.SECONDS) ? up() : down("no response");
     } catch (TimeoutException slow) {
       answer.cancel(true);
-      return down("no answer within " + PATIENCE_S + " s");
+      return down("no response within " + PATIENCE_S + " s");
     } catch (ExecutionException failed) {
       return down("it cannot be reached");
     } catch (InterruptedException stopping) {
       Thread.currentThread().interrupt();
-      return down("the server stops");
+      return down("the server is shutting down");
     }
   }
 

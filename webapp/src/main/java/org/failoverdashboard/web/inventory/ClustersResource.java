@@ -45,7 +45,7 @@ public class ClustersResource {
 
   @GET
   @Path("clusters")
-  @Operation(summary = "All clusters, by name; passwords are never among the answers")
+  @Operation(summary = "List clusters by name; passwords are never returned")
   @APIResponse(responseCode = "200", description = "A page of clusters")
   public Page<ClusterForm> clusters(@BeanParam PageQuery page) {
     return page.byName(
@@ -60,8 +60,8 @@ public class ClustersResource {
   @Path("clusters")
   @Operation(
       summary = "Create a cluster with its nodes",
-      description = "Unless check=false, each server is signed in to first.")
-  @APIResponse(responseCode = "201", description = "Created; Location and ETag say where and which")
+      description = "Tests the connection to each server first, unless check=false.")
+  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
@@ -72,7 +72,7 @@ public class ClustersResource {
 
   @GET
   @Path("clusters/{name}")
-  @Operation(summary = "One cluster; the ETag is the version of all of it")
+  @Operation(summary = "Get a cluster; the ETag also covers its nodes and policy")
   @APIResponse(responseCode = "200", description = "The cluster")
   public Response cluster(@PathParam("name") String name) {
     return Versions.ok(edits.cluster(name));
@@ -81,9 +81,9 @@ public class ClustersResource {
   @PUT
   @Path("clusters/{name}")
   @Operation(
-      summary = "Replace a cluster; If-Match names the version you saw",
-      description = "Without a list of nodes the nodes stay; with one they become just those.")
-  @APIResponse(responseCode = "200", description = "The cluster as it is now")
+      summary = "Replace a cluster; requires its ETag in If-Match",
+      description = "If nodes is omitted, the nodes are unchanged. Otherwise the list replaces them.")
+  @APIResponse(responseCode = "200", description = "The updated cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response replace(
       @PathParam("name") String name,
@@ -97,7 +97,7 @@ public class ClustersResource {
 
   @DELETE
   @Path("clusters/{name}")
-  @Operation(summary = "Stop watching a cluster; its servers are left as they are")
+  @Operation(summary = "Remove a cluster from monitoring; its servers are not changed")
   @APIResponse(responseCode = "204", description = "Deleted")
   public void delete(
       @PathParam("name") String name, @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch) {

@@ -47,11 +47,12 @@ public class DiscoveryResource {
   @POST
   @Path("clusters/discover")
   @Operation(
-      summary = "Find a cluster from one of its nodes, and create it unless dry_run is true",
+      summary = "Discover a cluster from one of its nodes, and create it if dry_run is false",
       description =
-          "The primary is found by pg_stat_wal_receiver, standbys by pg_stat_replication; all are"
-              + " signed in to with the same user and password. By default nothing is created.")
-  @APIResponse(responseCode = "200", description = "The cluster as it was found; holds no password")
+          "Finds the primary through pg_stat_wal_receiver and the standbys through"
++ " pg_stat_replication. All connections use the same user and password. By"
++ " default, nothing is created.")
+  @APIResponse(responseCode = "200", description = "The discovered cluster, without passwords")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Answer discover(DiscoveryForm form) {
     Discovered found = discovery.discover(Edits.required(form));
@@ -65,16 +66,16 @@ public class DiscoveryResource {
   @GET
   @Path("admission")
   @Operation(
-      summary = "What servers need so that the program may sign in and act there",
+      summary = "Generate the setup that gives Failover Dashboard access to a cluster",
       description =
-          "SQL for a superuser in psql on the primary, and the line for pg_hba.conf of every"
-              + " server. No server is asked.")
-  @APIResponse(responseCode = "200", description = "Both, made for that user and host")
+          "Returns SQL to run as a superuser in psql on the primary, and the"
++ " pg_hba.conf line for every server. No server is queried.")
+  @APIResponse(responseCode = "200", description = "The SQL and the pg_hba.conf line")
   public Admission admission(
-      @Parameter(description = "One of the servers: the line names the address that it sees")
+      @Parameter(description = "One of the servers; used to determine the client address for pg_hba.conf")
           @QueryParam("host")
           @Nullable String host,
-      @Parameter(description = "On which the servers listen; left out, 5432") @QueryParam("port")
+      @Parameter(description = "The PostgreSQL port. Default: 5432") @QueryParam("port")
           @Nullable Integer port,
       @QueryParam("user") @DefaultValue("failover") String user,
       @QueryParam("database") @DefaultValue("postgres") String database) {

@@ -71,7 +71,7 @@ public class Edits {
   /** A body may be missing, or be the JSON null: both reach a resource as null. */
   static <T> T required(@Nullable T body) {
     if (body == null) {
-      throw new InvalidInputException("", "The request has no body; send what is to be stored.");
+      throw new InvalidInputException("", "The request has no body. Send the object to store.");
     }
     return body;
   }

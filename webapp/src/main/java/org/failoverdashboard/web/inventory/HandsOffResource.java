@@ -53,12 +53,12 @@ public class HandsOffResource {
   @POST
   @Path("clusters/{cluster}/pause")
   @Operation(
-      summary = "Stop every automatic action on a cluster; it is still watched",
+      summary = "Pause automatic actions on a cluster; monitoring continues",
       description =
-          "Who paused it and why is told wherever something is not done because of it. With until"
-              + " it goes on by itself at that time; a paused cluster can be paused anew for"
-              + " another.")
-  @APIResponse(responseCode = "200", description = "The cluster, paused")
+          "The user and the reason are shown wherever the pause blocks an action. If"
++ " until is set, the cluster resumes automatically at that time. Pause it"
++ " again to change the time.")
+  @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response pause(@PathParam("cluster") String cluster, @Nullable PauseForm form) {
     PauseForm sent = form == null ? new PauseForm(null, null) : form;
@@ -68,8 +68,8 @@ public class HandsOffResource {
 
   @POST
   @Path("clusters/{cluster}/resume")
-  @Operation(summary = "Let automatic actions on a cluster go on")
-  @APIResponse(responseCode = "200", description = "The cluster, not paused")
+  @Operation(summary = "Resume automatic actions on a cluster")
+  @APIResponse(responseCode = "200", description = "The resumed cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response resume(@PathParam("cluster") String cluster, @Nullable ReasonForm form) {
     edits.write(new InventoryEdit.Pause(cluster, false, ReasonForm.given(form)));
@@ -82,7 +82,7 @@ public class HandsOffResource {
     }
     Instant end = Moments.read("until", until);
     if (!end.isAfter(time.now())) {
-      throw new InvalidInputException("until", "must be a time to come, was " + until);
+      throw new InvalidInputException("until", "must be in the future, was " + until);
     }
     return end;
   }
@@ -92,9 +92,10 @@ public class HandsOffResource {
   @Operation(
       summary = "Begin or end the maintenance of a node",
       description =
-          "While it lasts the node is watched and never acted on: a standby is not promoted, cut or"
-              + " repointed, a primary not failed over, an old primary not fenced or rejoined.")
-  @APIResponse(responseCode = "200", description = "The node as it is now")
+          "A node in maintenance is monitored but not changed. A standby is not"
++ " promoted, detached or repointed. A primary is not failed over. A former"
++ " primary is not fenced or rejoined.")
+  @APIResponse(responseCode = "200", description = "The updated node")
   public Response maintenance(
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
@@ -102,7 +103,7 @@ public class HandsOffResource {
     MaintenanceForm sent = Edits.required(form);
     if (sent.on() == null) {
       throw new InvalidInputException(
-          "on", "is required: true while an operator works on the node, false when that has ended");
+          "on", "is required: true to start maintenance, false to end it");
     }
     edits.write(
         new InventoryEdit.Maintenance(cluster, node, sent.on(), sent.reason(), end(sent.until())));

@@ -49,11 +49,12 @@ public class InventoryResource {
   @Operation(
       summary = "Export the inventory",
       description =
-          "Imported again it changes nothing. Passwords are left out. With alerting=true it has who is"
-              + " told of alerts as well, without addresses and secrets.")
+          "Importing the exported document changes nothing. Passwords are omitted. With"
++ " alerting=true, it also contains the notification channels and routes,"
++ " without addresses and secrets.")
   @APIResponse(responseCode = "200", description = "The inventory as YAML, or as JSON")
   public Document export(
-      @Parameter(description = "With the channels and routes of alerts")
+      @Parameter(description = "Include notification channels and alert routes")
           @QueryParam("alerting")
           @DefaultValue("false")
           boolean alerting) {
@@ -76,23 +77,23 @@ public class InventoryResource {
   @Consumes({YamlProvider.YAML, "application/x-yaml", "text/yaml", MediaType.APPLICATION_JSON})
   @Produces(MediaType.APPLICATION_JSON)
   @Operation(
-      summary = "Import an inventory, or a part of one: all of it or nothing",
+      summary = "Import a full or partial inventory atomically",
       description =
-          "What is not named stays, unless prune=true. Importing twice changes nothing. A"
-              + " spreadsheet's list of servers is taken as text/csv.")
-  @APIResponse(responseCode = "200", description = "Each thing named, and what became of it")
+          "Objects that are not in the document are kept, unless prune=true. The import"
++ " is idempotent. Send a server list from a spreadsheet as text/csv.")
+  @APIResponse(responseCode = "200", description = "The result for each object")
   @APIResponse(responseCode = "409", ref = "Problem")
   @APIResponse(responseCode = "413", ref = "Problem")
   public Imported take(
-      @Parameter(description = "Only tell what would change")
+      @Parameter(description = "Report the changes without applying them")
           @QueryParam("dry_run")
           @DefaultValue("false")
           boolean dryRun,
-      @Parameter(description = "Delete what the document does not name")
+      @Parameter(description = "Delete objects that are not in the document")
           @QueryParam("prune")
           @DefaultValue("false")
           boolean prune,
-      @Parameter(description = "Sign in to each new server first")
+      @Parameter(description = "Test the connection to each new server first")
           @QueryParam("check")
           @DefaultValue("false")
           boolean check,

@@ -40,7 +40,7 @@ public class NodesResource {
 
   @GET
   @Path("clusters/{cluster}/nodes")
-  @Operation(summary = "The nodes of a cluster, by name")
+  @Operation(summary = "List the nodes of a cluster by name")
   @APIResponse(responseCode = "200", description = "A page of nodes")
   public Page<NodeForm> nodes(@PathParam("cluster") String cluster, @BeanParam PageQuery page) {
     return page.byName(
@@ -51,8 +51,8 @@ public class NodesResource {
   @Path("clusters/{cluster}/nodes")
   @Operation(
       summary = "Add a node to a cluster",
-      description = "Unless check=false, its server is signed in to first.")
-  @APIResponse(responseCode = "201", description = "Created; Location and ETag say where and which")
+      description = "Tests the connection to the server first, unless check=false.")
+  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @PathParam("cluster") String cluster,
@@ -66,7 +66,7 @@ public class NodesResource {
 
   @GET
   @Path("clusters/{cluster}/nodes/{node}")
-  @Operation(summary = "One node; the ETag is its cluster's version")
+  @Operation(summary = "Get a node; the ETag is its cluster's version")
   @APIResponse(responseCode = "200", description = "The node; its password is never shown")
   public Response node(@PathParam("cluster") String cluster, @PathParam("node") String node) {
     return Versions.ok(edits.node(cluster, node));
@@ -75,11 +75,11 @@ public class NodesResource {
   @PUT
   @Path("clusters/{cluster}/nodes/{node}")
   @Operation(
-      summary = "Replace a node; If-Match names the version you saw",
+      summary = "Replace a node; requires its ETag in If-Match",
       description =
-          "Unless check=false, a server that would be reached in a new way is signed in to first."
-              + " Without a password the stored one stays.")
-  @APIResponse(responseCode = "200", description = "The node as it is now")
+          "Tests changed connection settings first, unless check=false. If the password"
++ " is omitted, the stored password is kept.")
+  @APIResponse(responseCode = "200", description = "The updated node")
   public Response replace(
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
@@ -93,7 +93,7 @@ public class NodesResource {
 
   @DELETE
   @Path("clusters/{cluster}/nodes/{node}")
-  @Operation(summary = "Stop watching a node that is not the primary; its server is left as it is")
+  @Operation(summary = "Remove a node other than the primary from monitoring; its server is not changed")
   @APIResponse(responseCode = "204", description = "Deleted")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void delete(

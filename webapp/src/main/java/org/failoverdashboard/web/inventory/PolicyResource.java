@@ -32,7 +32,7 @@ public class PolicyResource {
 
   @GET
   @Path("clusters/{cluster}/policy")
-  @Operation(summary = "The policy of a cluster; the ETag is the cluster's version")
+  @Operation(summary = "Get the policy of a cluster; the ETag is the cluster's version")
   @APIResponse(responseCode = "200", description = "The policy, every field filled in")
   public Response policy(@PathParam("cluster") String cluster) {
     return answer(edits.cluster(cluster));
@@ -41,9 +41,9 @@ public class PolicyResource {
   @PUT
   @Path("clusters/{cluster}/policy")
   @Operation(
-      summary = "Replace the policy of a cluster; If-Match names the version you saw",
-      description = "Where the form says nothing, the default holds. Durations are milliseconds.")
-  @APIResponse(responseCode = "200", description = "The policy as it is now")
+      summary = "Replace the policy of a cluster; requires its ETag in If-Match",
+      description = "Omitted fields are reset to their defaults. Durations are in milliseconds.")
+  @APIResponse(responseCode = "200", description = "The updated policy")
   public Response replace(
       @PathParam("cluster") String cluster,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,

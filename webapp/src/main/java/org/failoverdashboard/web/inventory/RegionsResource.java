@@ -43,7 +43,7 @@ public class RegionsResource {
 
   @GET
   @Path("regions")
-  @Operation(summary = "All regions, by code")
+  @Operation(summary = "List regions by code")
   @APIResponse(responseCode = "200", description = "A page of regions")
   public Page<RegionForm> regions(@BeanParam PageQuery page) {
     return page.byName(
@@ -57,7 +57,7 @@ public class RegionsResource {
   @POST
   @Path("regions")
   @Operation(summary = "Create a region")
-  @APIResponse(responseCode = "201", description = "Created; Location and ETag say where and which")
+  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
     edits.write(new InventoryEdit.CreateRegion(Edits.required(form)));
@@ -67,7 +67,7 @@ public class RegionsResource {
 
   @GET
   @Path("regions/{code}")
-  @Operation(summary = "One region; the ETag is its version")
+  @Operation(summary = "Get a region; the ETag is its version")
   @APIResponse(responseCode = "200", description = "The region")
   public Response region(@PathParam("code") String code) {
     if (!seen.sees(code)) {
@@ -78,8 +78,8 @@ public class RegionsResource {
 
   @PUT
   @Path("regions/{code}")
-  @Operation(summary = "Replace a region; If-Match names the version you saw")
-  @APIResponse(responseCode = "200", description = "The region as it is now")
+  @Operation(summary = "Replace a region; requires its ETag in If-Match")
+  @APIResponse(responseCode = "200", description = "The updated region")
   public Response replace(
       @PathParam("code") String code,
       @HeaderParam(HttpHeaders.IF_MATCH) @Nullable String ifMatch,
@@ -91,7 +91,7 @@ public class RegionsResource {
 
   @DELETE
   @Path("regions/{code}")
-  @Operation(summary = "Delete a region in which no node stands")
+  @Operation(summary = "Delete a region that has no nodes")
   @APIResponse(responseCode = "204", description = "Deleted")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void delete(

@@ -32,11 +32,11 @@ public class RightsResource {
   @GET
   @Path("clusters/{cluster}/nodes/{node}/rights")
   @Operation(
-      summary = "What the program may and may not do on a node's server",
+      summary = "Check the PostgreSQL privileges of Failover Dashboard on a node",
       description =
-          "Asked of the server now, as the user that the inventory names. What is not given says"
-              + " what it is needed for, and how a superuser gives it.")
-  @APIResponse(responseCode = "200", description = "Every right, given or not")
+          "Queries the server as the user configured in the inventory. Each missing"
++ " privilege is returned with its purpose and the statement that grants it.")
+  @APIResponse(responseCode = "200", description = "Each privilege and whether it is granted")
   public Rights rights(@PathParam("cluster") String cluster, @PathParam("node") String node) {
     return new Rights(rights.of(cluster, node));
   }

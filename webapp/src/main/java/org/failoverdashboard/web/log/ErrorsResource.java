@@ -30,15 +30,16 @@ public class ErrorsResource {
         registry.counter(
             Metadata.builder()
                 .withName("failover_errors_total")
-                .withDescription("Errors that this instance wrote into its log")
+                .withDescription("Errors logged by this instance")
                 .build()));
   }
 
   @GET
   @Operation(
-      summary = "Errors of this observer since it started, by their cause",
-      description = "The last seen first, at most 200. Each observer knows its own.")
-  @APIResponse(responseCode = "200", description = "The groups")
+      summary = "List the errors of this instance since startup, grouped by cause",
+      description = "Returns at most 200 groups, most recent first. Each instance reports only its"
++ " own errors.")
+  @APIResponse(responseCode = "200", description = "The error groups")
   public List<ErrorGroups.Group> getAll() {
     return listener.groups();
   }

@@ -17,19 +17,19 @@ class BacklogMetrics {
       EventBacklog events,
       SampleBacklog samples) {
     registry.gauge(
-        described("failover_events_waiting", "Events that wait to be written"),
+        described("failover_events_waiting", "Events waiting to be written to the control database"),
         events,
         now -> now.status().waiting());
     registry.gauge(
-        described("failover_events_lost", "Events since the start that could not be kept"),
+        described("failover_events_lost", "Events dropped since startup"),
         events,
         now -> now.status().lost());
     registry.gauge(
-        described("failover_samples_waiting", "Samples that wait to be written"),
+        described("failover_samples_waiting", "Samples waiting to be written to the control database"),
         samples,
         now -> now.status().waiting());
     registry.gauge(
-        described("failover_samples_lost", "Samples since the start that could not be kept"),
+        described("failover_samples_lost", "Samples dropped since startup"),
         samples,
         now -> now.status().lost());
   }

@@ -111,7 +111,7 @@ class ClusterMetrics {
         .gauge(
             Metadata.builder()
                 .withName("failover_region_closed")
-                .withDescription("1 while the region is emptied on purpose")
+                .withDescription("1 if the region is evacuated, otherwise 0")
                 .build(),
             moving,
             it -> truth(it.closed().contains(code)),
@@ -139,7 +139,7 @@ class ClusterMetrics {
       gauge(
           registry,
           "failover_cluster_diagnosis",
-          "1 for the diagnosis that the cluster has now",
+          "1 for the current diagnosis of the cluster, otherwise 0",
           cluster,
           it -> truth(it.view.diagnosis().kind() == kind),
           name,
@@ -148,7 +148,7 @@ class ClusterMetrics {
     gauge(
         registry,
         "failover_cluster_ready",
-        "1 while a lost primary would be replaced by itself",
+        "1 if the cluster is ready for automatic failover, otherwise 0",
         cluster,
         it -> readying.of(it.view.id()).map(ClusterMetrics::ready).orElse(UNKNOWN),
         name);
@@ -169,7 +169,7 @@ class ClusterMetrics {
     gauge(
         registry,
         "failover_cluster_commit_seconds",
-        "How long the last small write took the primary to commit",
+        "Commit latency of the last write probe on the primary",
         cluster,
         it -> seconds(watches.commitTime(it.view.id(), time.nanoTime()).orElse(null)),
         name);
@@ -190,7 +190,7 @@ class ClusterMetrics {
       gauge(
           registry,
           "failover_node_up",
-          "1 while the server answers",
+          "1 if the server responds, otherwise 0",
           cluster,
           it -> it.of(node.id(), now -> truth(!now.silent() && now.state() != NodeState.UNKNOWN)),
           tags);
@@ -199,7 +199,7 @@ class ClusterMetrics {
       gauge(
           registry,
           "failover_node_role",
-          "1 for the role that the server has now",
+          "1 for the current role of the server, otherwise 0",
           cluster,
           it -> it.of(node.id(), now -> truth(now.role().equals(role))),
           tags[0],
@@ -210,21 +210,21 @@ class ClusterMetrics {
     gauge(
         registry,
         "failover_node_replication_lag_seconds",
-        "How long ago the primary stood where this standby has replayed to",
+        "Replay lag of the standby in seconds",
         cluster,
         it -> it.of(node.id(), now -> seconds(now.lagTime())),
         tags);
     gauge(
         registry,
         "failover_node_replication_lag_bytes",
-        "How much WAL of the primary this standby has not replayed",
+        "Replay lag of the standby in bytes of WAL",
         cluster,
         it -> it.of(node.id(), now -> now.lagBytes() == null ? UNKNOWN : now.lagBytes()),
         tags);
     gauge(
         registry,
         "failover_node_probe_seconds",
-        "How long the server took to answer the last probe",
+        "Round-trip time of the last probe",
         cluster,
         it -> it.of(node.id(), now -> seconds(now.roundTrip())),
         tags);

@@ -40,7 +40,7 @@ public class DeniedMetrics {
   private static final Metadata DENIED =
       Metadata.builder()
           .withName("failover_access_denied_total")
-          .withDescription("Attempts that were denied since the start")
+          .withDescription("Access attempts denied since startup")
           .build();
 
   /** Each once: a registry looks through all it has whenever it is asked for a counter. */

@@ -37,8 +37,8 @@ public class ExportersServlet extends HttpServlet {
       Problem.of(
           "invalid-input",
           HttpServletResponse.SC_BAD_REQUEST,
-          "That is no port",
-          "The parameter port takes the number on which the exporters answer: 1 to 65535.");
+          "Invalid port",
+          "The port parameter must be the port of the exporters, from 1 to 65535.");
 
   @Inject private transient Inventory inventory;
   @Inject private transient LiveState live;

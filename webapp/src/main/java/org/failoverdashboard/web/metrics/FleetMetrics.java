@@ -51,7 +51,7 @@ public class FleetMetrics {
     for (Incident.State state : List.of(Incident.State.RUNNING, Incident.State.BLOCKED)) {
       registry.gauge(
           metadata(
-              "failover_incidents_open", "Incidents that last; a blocked one waits for a person"),
+              "failover_incidents_open", "Open incidents; a blocked incident needs an operator"),
           incidents,
           it -> it.running().stream().filter(incident -> incident.state() == state).count(),
           new Tag("state", state.name().toLowerCase(Locale.ROOT)));
@@ -66,7 +66,7 @@ public class FleetMetrics {
 
   private <T> void dependency(String name, T part, Function<T, Integer> up) {
     registry.gauge(
-        metadata("failover_dependency_up", "1 while what the program stands on answers"),
+        metadata("failover_dependency_up", "1 if the dependency is reachable, otherwise 0"),
         part,
         up,
         new Tag("dependency", name));
@@ -74,12 +74,12 @@ public class FleetMetrics {
 
   private void readiness() {
     registry.gauge(
-        metadata("failover_clusters_ready", "Clusters whose primary would be replaced if lost now"),
+        metadata("failover_clusters_ready", "Clusters that are ready for automatic failover"),
         readying,
         it -> it.all().stream().filter(Readiness::ready).count());
     for (String check : readying.checks()) {
       registry.gauge(
-          metadata("failover_readiness_findings", "What this check finds, see docs/readiness.md"),
+          metadata("failover_readiness_findings", "Findings of this readiness check; see docs/readiness.md"),
           readying,
           it -> findings(it, check),
           new Tag("check", check));

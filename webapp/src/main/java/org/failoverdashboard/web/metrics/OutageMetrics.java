@@ -101,7 +101,7 @@ class OutageMetrics {
     return registry.timer(
         Metadata.builder()
             .withName("failover_outage")
-            .withDescription("How long nobody could write, until that came of it")
+            .withDescription("Write downtime by incident kind and outcome")
             .build(),
         new Tag("kind", word(kind)),
         new Tag("outcome", word(outcome)));
@@ -114,7 +114,7 @@ class OutageMetrics {
         .counter(
             Metadata.builder()
                 .withName("failover_incidents_total")
-                .withDescription("Incidents of a cluster by what came of them")
+                .withDescription("Incidents by cluster, kind and outcome")
                 .build(),
             new Tag("cluster", incident.cluster()),
             new Tag("kind", word(incident.kind())),

@@ -24,7 +24,7 @@ public class PushMetrics {
     registry.gauge(
         Metadata.builder()
             .withName("failover_websocket_sessions")
-            .withDescription("Browsers that are pushed to")
+            .withDescription("Open WebSocket sessions")
             .build(),
         sessions,
         AtomicInteger::get);
@@ -34,7 +34,8 @@ public class PushMetrics {
                 .withName("failover_push_latency")
                 .withUnit(MetricUnits.SECONDS)
                 .withDescription(
-                    "From a change becoming known to having sent it to a browser, of each 16th frame")
+                    "Time from detecting a change to sending it to a browser, sampled"
++ " every 16th frame")
                 .build());
   }
 

@@ -16,9 +16,9 @@ public class QueryMetrics {
   @Inject private QueryCounts counts;
 
   void register(@Observes @Initialized(ApplicationScoped.class) Object start) {
-    gauge("failover_query_cache_hits", "Queries answered from memory", QueryCounts::hits);
-    gauge("failover_query_cache_misses", "Queries that had to be read", QueryCounts::misses);
-    gauge("failover_query_cache_entries", "Answers in memory now", QueryCounts::entries);
+    gauge("failover_query_cache_hits", "Queries served from the cache", QueryCounts::hits);
+    gauge("failover_query_cache_misses", "Queries that missed the cache", QueryCounts::misses);
+    gauge("failover_query_cache_entries", "Entries in the query cache", QueryCounts::entries);
   }
 
   private void gauge(String name, String help, ToDoubleFunction<QueryCounts> value) {

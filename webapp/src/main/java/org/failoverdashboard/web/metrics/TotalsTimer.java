@@ -50,18 +50,18 @@ public class TotalsTimer {
 
   @PostConstruct
   void start() {
-    String queried = "Frequent queries, by whether the answer was in memory";
+    String queried = "Cacheable queries by cache result";
     totals =
         List.of(
             total("failover_queries_total", queried, queries::hits, new Tag("cache", "hit")),
             total("failover_queries_total", queried, queries::misses, new Tag("cache", "miss")),
             total(
                 "failover_events_dropped_total",
-                "Events that could not be kept",
+                "Events dropped since startup",
                 () -> recording.status().lost()),
             total(
                 "failover_samples_dropped_total",
-                "Samples that could not be kept",
+                "Samples dropped since startup",
                 () -> sampling.status().lost()));
     timers.createIntervalTimer(EVERY_MS, EVERY_MS, new TimerConfig("totals", false));
   }

@@ -45,9 +45,9 @@ public class ErrorDocument extends HttpServlet {
   static Problem problem(int status) {
     return status < HttpServletResponse.SC_INTERNAL_SERVER_ERROR
         ? Problem.of(
-            "bad-request", status, "The request cannot be taken", "See its address and headers.")
+            "bad-request", status, "Bad request", "Check the URL and the headers of the request.")
         : Problem.of(
-            "internal-error", status, "This program made a mistake", "The server's log says more.");
+            "internal-error", status, "Internal server error", "See the server log for details.");
   }
 
   private static HttpServletRequest asked(HttpServletRequest request) {

@@ -40,7 +40,7 @@ final class ParseErrors {
         known == null
             ? "none"
             : known.stream().map(String::valueOf).sorted().collect(Collectors.joining(", "));
-    return "is not known here; known are: " + names;
+    return "is not a known field; valid fields: " + names;
   }
 
   private static String kind(@Nullable Class<?> target) {
@@ -57,7 +57,7 @@ final class ParseErrors {
       return "true or false";
     }
     if (target == String.class) {
-      return "text; put it into quotes";
+      return "text; put it in quotes";
     }
     return Collection.class.isAssignableFrom(target) ? "a list" : "an object with named fields";
   }
@@ -65,10 +65,10 @@ final class ParseErrors {
   private static String syntax(JsonProcessingException failure) {
     boolean twice = String.valueOf(failure.getOriginalMessage()).contains("Duplicate field");
     return twice
-        ? "stands in the same object twice; leave one out"
+        ? "occurs twice in the same object; remove one"
         : "cannot be read"
             + format(failure)
-            + ": check the syntax, and that the header Content-Type names the format";
+            + ": check the syntax and the Content-Type header";
   }
 
   /** As what it was read: YAML that was sent as JSON may be right in itself. */

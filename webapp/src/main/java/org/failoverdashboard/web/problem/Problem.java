@@ -13,7 +13,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
  * @param instance the path that was asked for
  * @param errors each field of the request that is wrong; may be empty
  */
-@Schema(name = "Problem", description = "Why a request was not carried out (RFC 9457)")
+@Schema(name = "Problem", description = "Describes why a request failed (RFC 9457)")
 public record Problem(
     String type, String title, int status, String detail, String instance, List<Violation> errors) {
 

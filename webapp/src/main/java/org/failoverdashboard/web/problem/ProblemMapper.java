@@ -42,12 +42,12 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
   /** What went wrong stays in the log; the answer only says where to look. */
   private Problem fault(Throwable failure) {
     UUID id = ids.next();
-    LOG.log(Level.ERROR, "Fault " + id + " while answering " + path(), failure);
+    LOG.log(Level.ERROR, "Internal error " + id + " while handling " + path(), failure);
     return Problem.of(
         "internal-error",
         500,
-        "This program made a mistake",
-        "The server's log says more under " + id + ".");
+        "Internal server error",
+        "For details, search the server log for " + id + ".");
   }
 
   private String path() {

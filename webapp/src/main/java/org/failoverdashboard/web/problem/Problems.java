@@ -51,9 +51,9 @@ public final class Problems {
       case UnknownStreamException _ ->
           Optional.of(Problem.of("not-found", 404, "Not found", message));
       case StaleVersionException _ ->
-          Optional.of(Problem.of("changed-meanwhile", 412, "Changed by somebody else", message));
+          Optional.of(Problem.of("changed-meanwhile", 412, "Version conflict", message));
       case VersionRequiredException _ ->
-          Optional.of(Problem.of("version-required", 428, "Say which version you saw", message));
+          Optional.of(Problem.of("version-required", 428, "If-Match header required", message));
       case TooManyAttemptsException _ -> Optional.of(tooMany(message));
       case MissingSecretException _ ->
           Optional.of(Problem.of("missing-secret", 409, "A secret is missing", message));
@@ -62,7 +62,7 @@ public final class Problems {
       case WebApplicationException web -> ofCause(web).or(() -> Optional.of(refusedByRest(web)));
       default ->
           isDatabaseAway(failure)
-              ? Optional.of(unavailable("The control database does not answer now."))
+              ? Optional.of(unavailable("The control database is unavailable. Try again later."))
               : Optional.empty();
     };
   }
@@ -82,7 +82,7 @@ public final class Problems {
 
   /** Whoever asks has to wait: {@code Retry-After} says how long. */
   public static Problem tooMany(String detail) {
-    return Problem.of("too-many-requests", 429, "Too many requests, or wrong passwords", detail);
+    return Problem.of("too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
   }
 
   /** Something was done, and nobody can vouch for the record of it. */
@@ -90,9 +90,10 @@ public final class Problems {
     return Problem.of(
         "not-recorded",
         503,
-        "Done, and not recorded safely yet",
-        "It was done, but its record waits in memory: neither the control database nor the journal"
-            + " on disk took it. Look how it stands before you send it again.");
+        "Completed, but not yet recorded durably",
+        "The request was executed, but its events could not be written to the control"
++ " database or the disk journal. Check the current state before you repeat the"
++ " request.");
   }
 
   /** What was thrown while a body was read comes wrapped. */
@@ -104,13 +105,13 @@ public final class Problems {
     String detail =
         violations.size() == 1
             ? (violations.getFirst().field() + " " + violations.getFirst().reason()).strip()
-            : violations.size() + " fields cannot be taken. Nothing was changed.";
-    return Problem.of("invalid-input", 400, "The input cannot be taken", detail).with(violations);
+            : violations.size() + " fields are invalid. Nothing was changed.";
+    return Problem.of("invalid-input", 400, "Invalid input", detail).with(violations);
   }
 
   private static Problem conflict(Violation violation) {
     Problem problem =
-        Problem.of("conflict", 409, "It does not fit what is there", violation.reason());
+        Problem.of("conflict", 409, "Conflict with the current state", violation.reason());
     return violation.field().isEmpty() ? problem : problem.with(List.of(violation));
   }
 
@@ -130,14 +131,15 @@ public final class Problems {
   private static Optional<String> advice(int status) {
     return switch (status) {
       case 405 ->
-          Optional.of("This address does not take this method; the header Allow names those.");
+          Optional.of("This URL does not support the method. The Allow header lists the supported"
++ " methods.");
       case 406 ->
-          Optional.of("It cannot be answered in a media type that the header Accept names.");
+          Optional.of("The response is not available in any media type listed in the Accept header.");
       case 415 ->
           Optional.of(
-              "The body is of a media type that is not read here. Send the header Content-Type:"
-                  + " application/json; for an inventory application/yaml, or text/csv for a list"
-                  + " of servers.");
+              "The media type of the body is not supported. Send Content-Type:"
++ " application/json. An inventory can also be application/yaml, and a"
++ " server list text/csv.");
       default -> Optional.empty();
     };
   }
@@ -148,8 +150,7 @@ public final class Problems {
     boolean forPeople = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");
     return forPeople
         ? message
-        : "There is nothing to be had at this address in this way; /openapi/ui shows what there"
-            + " is.";
+        : "This request cannot be served. See /openapi/ui for the available operations.";
   }
 
   /** Tells a control database that cannot be asked from a question that was wrong. */

@@ -10,7 +10,7 @@ public final class TooManyAttemptsException extends RuntimeException {
    * @param seconds until the next one is looked at; at least one
    */
   public TooManyAttemptsException(long seconds) {
-    super("Too many wrong passwords: this one was not looked at. Wait " + seconds + " s.");
+    super("Too many wrong passwords. This attempt was not checked. Wait " + seconds + " s.");
     this.seconds = seconds;
   }
 

@@ -6,6 +6,7 @@ public class VersionRequiredException extends RuntimeException {
 
   public VersionRequiredException() {
     super(
-        "Send the ETag of what you read as the header If-Match, so that nobody's change is lost.");
+        "Send the resource's ETag in the If-Match header, so that concurrent changes"
++ " are not overwritten.");
   }
 }

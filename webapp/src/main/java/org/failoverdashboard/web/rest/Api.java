@@ -21,16 +21,17 @@ import org.failoverdashboard.web.problem.Problem;
             title = "Failover Dashboard",
             version = "1",
             description =
-                "The control room for PostgreSQL replication across regions. Times are ISO-8601 in"
-                    + " UTC, ids UUIDv7, errors problem documents (RFC 9457)."),
+                "Monitoring and automated failover for PostgreSQL across regions. Times"
++ " are ISO-8601 in UTC, IDs are UUIDv7, and errors are problem documents"
++ " (RFC 9457)."),
     tags = {
-      @Tag(name = "Inventory", description = "What is watched: regions, clusters, nodes, policies"),
-      @Tag(name = "Live state", description = "What this observer sees now"),
-      @Tag(name = "Alerts", description = "What somebody has to know, and who is told"),
-      @Tag(name = "Act", description = "What would be done, and what is ordered to be done"),
-      @Tag(name = "Simulate", description = "Faults for training, real in a lab only"),
-      @Tag(name = "History", description = "What happened: events and incidents"),
-      @Tag(name = "Access", description = "Who may see and do what")
+      @Tag(name = "Inventory", description = "Regions, clusters, nodes and policies"),
+      @Tag(name = "Live state", description = "The current state as seen by this instance"),
+      @Tag(name = "Alerts", description = "Alerts, notification channels, routes and silences"),
+      @Tag(name = "Act", description = "Failover, switchover and other operations, and their previews"),
+      @Tag(name = "Simulate", description = "Simulated faults for training; they affect servers only in a lab"),
+      @Tag(name = "History", description = "Events, incidents, charts and the audit log"),
+      @Tag(name = "Access", description = "Users, roles, API keys and sessions")
     },
     security = {@SecurityRequirement(name = "password"), @SecurityRequirement(name = "token")},
     components =
@@ -48,7 +49,7 @@ import org.failoverdashboard.web.problem.Problem;
             responses =
                 @APIResponse(
                     name = "Problem",
-                    description = "Why the request was not carried out, with each field at fault",
+                    description = "The reason for the failure, with each invalid field",
                     content =
                         @Content(
                             mediaType = Problem.MEDIA_TYPE,

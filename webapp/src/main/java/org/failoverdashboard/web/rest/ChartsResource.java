@@ -33,16 +33,16 @@ public class ChartsResource {
 
   @GET
   @Operation(
-      summary = "Lag, latency, availability and WAL rate of a node over time",
+      summary = "Get the lag, latency, availability and WAL rate of a node over time",
       description =
-          "Made from the level of samples that fits, in no more points than are asked for; least"
-              + " and greatest are exact, so that spikes stay. Steps without a sample have no"
-              + " point.")
-  @APIResponse(responseCode = "200", description = "The points in the order of time")
+          "Downsamples to at most the requested number of points. Minimum and maximum"
++ " are exact, so spikes are preserved. Intervals without samples have no"
++ " point.")
+  @APIResponse(responseCode = "200", description = "The points in chronological order")
   public ChartItem samples(
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
-      @Parameter(description = "Whose samples; without it this observer's") @QueryParam("observer")
+      @Parameter(description = "The instance that took the samples. Default: this instance") @QueryParam("observer")
           @Nullable String observer,
       @BeanParam RangeQuery range) {
     Node found = node(cluster, node);

@@ -41,18 +41,19 @@ public class EventsResource {
 
   @GET
   @Operation(
-      summary = "What happened, newest first",
-      description = "The streams view:NAME, kept for going back in time, only when one is named.")
+      summary = "List events, newest first",
+      description = "The view:NAME streams store point-in-time views and are returned only when"
++ " requested by name.")
   @APIResponse(responseCode = "200", description = "A page of events")
   @APIResponse(responseCode = "404", ref = "Problem")
   public Page<EventItem> events(
-      @Parameter(description = "Only of this stream: cluster:NAME, region:CODE, system, view:NAME")
+      @Parameter(description = "Filter by stream: cluster:NAME, region:CODE, system or view:NAME")
           @QueryParam("stream")
           @Nullable String stream,
       @Parameter(
               description =
-                  "Only what followed from this request (the X-Request-Id of its answer), order or"
-                      + " incident")
+                  "Filter by the ID of a request (its X-Request-Id response header),"
++ " operation or incident")
           @QueryParam("correlation")
           @Nullable String correlation,
       @BeanParam PageQuery page) {
@@ -81,7 +82,7 @@ public class EventsResource {
       return UUID.fromString(correlation);
     } catch (IllegalArgumentException e) {
       throw new InvalidInputException(
-          "correlation", "must be the id of a request, an order or an incident");
+          "correlation", "must be the id of a request, an operation or an incident");
     }
   }
 

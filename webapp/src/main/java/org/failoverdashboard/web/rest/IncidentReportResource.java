@@ -97,12 +97,12 @@ public class IncidentReportResource {
   @ReadFrom
   @Path("{id}/report")
   @Operation(
-      summary = "All that is remembered of an incident",
+      summary = "Get the report of an incident",
       description =
-          "Phases with RTO and RPO, every decision with votes and vetoes, steps, the lag of each"
-              + " node around it, who did what and why, notes and follow-ups."
-              + " /incidents/{id}/report is the same as a page to print.")
-  @APIResponse(responseCode = "200", description = "The report as it stands now")
+          "Contains the phases with RTO and RPO, decisions with votes and vetoes,"
++ " failover steps, node lag, user actions, notes and follow-ups. The page"
++ " /incidents/{id}/report is a printable version.")
+  @APIResponse(responseCode = "200", description = "The report")
   public ReportItem report(@PathParam("id") String id) {
     UUID incident = incident(id);
     return reports
@@ -115,18 +115,18 @@ public class IncidentReportResource {
   @POST
   @Path("{id}/take")
   @Operation(
-      summary = "Say that you have an incident in hand",
+      summary = "Acknowledge an incident",
       description =
-          "Everybody sees it, so that nobody does the same beside you. Whoever had it before hands"
-              + " it over so.")
-  @APIResponse(responseCode = "204", description = "You have it")
+          "Assigns the incident to the caller, replacing any previous assignee. Other"
++ " users see the assignment.")
+  @APIResponse(responseCode = "204", description = "Acknowledged")
   public void take(@PathParam("id") String id) {
     notes.take(incident(id), caller.actor());
   }
 
   @POST
   @Path("{id}/notes")
-  @Operation(summary = "Add a note to an incident; it becomes an event and stays")
+  @Operation(summary = "Add a note to an incident; notes cannot be edited or deleted")
   @APIResponse(responseCode = "201", description = "Added")
   public Response note(@PathParam("id") String id, @Nullable NoteForm form) {
     return added(notes.note(incident(id), required(form).text(), caller.actor()));
@@ -134,7 +134,7 @@ public class IncidentReportResource {
 
   @POST
   @Path("{id}/follow-ups")
-  @Operation(summary = "Add something that is to be done because of an incident")
+  @Operation(summary = "Add a follow-up task to an incident")
   @APIResponse(responseCode = "201", description = "Added")
   public Response followUp(@PathParam("id") String id, @Nullable FollowUpForm form) {
     return added(notes.followUp(incident(id), required(form), caller.actor()));
@@ -142,7 +142,7 @@ public class IncidentReportResource {
 
   @POST
   @Path("{id}/follow-ups/{follow_up}/done")
-  @Operation(summary = "Say that a follow-up was done")
+  @Operation(summary = "Mark a follow-up as done")
   @APIResponse(responseCode = "204", description = "Done")
   public void done(
       @PathParam("id") String id,
@@ -161,7 +161,7 @@ public class IncidentReportResource {
 
   private static <T> T required(@Nullable T body) {
     if (body == null) {
-      throw new InvalidInputException("", "The request has no body; send what is to be added.");
+      throw new InvalidInputException("", "The request has no body. Send a JSON object.");
     }
     return body;
   }

@@ -28,7 +28,7 @@ public class IncidentsResource {
   @Inject private Caller caller;
 
   @GET
-  @Operation(summary = "All incidents, newest first")
+  @Operation(summary = "List incidents, newest first")
   @APIResponse(responseCode = "200", description = "A page of incidents")
   public Page<Incident> incidents(@BeanParam PageQuery page) {
     Visible visible = caller.visible();
@@ -44,8 +44,8 @@ public class IncidentsResource {
 
   @GET
   @Path("{id}")
-  @Operation(summary = "One incident")
-  @APIResponse(responseCode = "200", description = "The incident as it stands now")
+  @Operation(summary = "Get an incident")
+  @APIResponse(responseCode = "200", description = "The incident")
   public Incident incident(@PathParam("id") String id) {
     return incidents
         .incident(PathIds.uuid("id", "an incident's", id))

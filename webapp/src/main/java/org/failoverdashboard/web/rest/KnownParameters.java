@@ -58,8 +58,8 @@ public class KnownParameters implements ContainerRequestFilter {
     Class<?> type = known.get(name);
     if (type == null) {
       return known.isEmpty()
-          ? "is not known here: this address takes no parameters"
-          : "is not known here; known are: " + String.join(", ", known.keySet());
+          ? "is not a known parameter; this URL accepts no parameters"
+          : "is not a known parameter; valid parameters: " + String.join(", ", known.keySet());
     }
     if (type == boolean.class) {
       return unlike("(?i)true|false", "true or false", values);

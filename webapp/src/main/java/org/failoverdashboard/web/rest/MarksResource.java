@@ -56,12 +56,12 @@ public class MarksResource {
 
   @GET
   @Operation(
-      summary = "What explains a cluster's charts, and since when its standbys lag",
+      summary = "Get the chart annotations and lagging standbys of a cluster",
       description =
-          "Failovers, switchovers, pauses, maintenance and restarts in that time, at most 100, the"
-              + " newest. Each standby that lags now is named with the minute in which it began, by"
-              + " the samples that are kept.")
-  @APIResponse(responseCode = "200", description = "Marks in the order of time")
+          "Returns the latest 100 failovers, switchovers, pauses, maintenance changes"
++ " and restarts in the range. Each currently lagging standby is listed with"
++ " the minute in which its lag began, according to the stored samples.")
+  @APIResponse(responseCode = "200", description = "Annotations in chronological order")
   public MarksItem marks(@PathParam("cluster") String name, @BeanParam RangeQuery range) {
     Cluster cluster =
         inventory

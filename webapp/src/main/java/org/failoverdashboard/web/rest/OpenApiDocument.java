@@ -23,7 +23,7 @@ public class OpenApiDocument extends HttpServlet {
     try (InputStream document =
         getServletContext().getResourceAsStream("/openapi/openapi." + type)) {
       if (document == null) {
-        throw new FileNotFoundException("the build left out openapi." + type);
+        throw new FileNotFoundException("The build does not contain openapi." + type);
       }
       response.setContentType("application/" + type);
       document.transferTo(response.getOutputStream());

@@ -17,13 +17,13 @@ public class PageQuery {
   static final int MAX_LIMIT = 1_000;
 
   @QueryParam("cursor")
-  @Parameter(description = "The next_cursor of the page before; without it from the newest")
+  @Parameter(description = "The next_cursor of the previous page. Omit it for the first page")
   @Nullable String cursor;
 
   @QueryParam("limit")
   @DefaultValue("50")
   @Parameter(
-      description = "At most so many items",
+      description = "Maximum number of items",
       schema = @Schema(type = SchemaType.INTEGER, minimum = "1", maximum = "1000"))
   String limit = "50";
 
@@ -128,6 +128,6 @@ public class PageQuery {
   /** Of a cursor that no page of this list gave. */
   static InvalidInputException foreign() {
     return new InvalidInputException(
-        "cursor", "must be the next_cursor of an earlier answer of this list, or left out");
+        "cursor", "must be the next_cursor of an earlier page of this list, or be omitted");
   }
 }

@@ -18,20 +18,20 @@ public class RangeQuery {
 
   @QueryParam("from")
   @Parameter(
-      description = "ISO-8601, such as 2026-11-24T12:00:00Z; an hour before `to` without it",
+      description = "ISO-8601, such as 2026-11-24T12:00:00Z. Default: one hour before `to`",
       schema = @Schema(type = SchemaType.STRING, format = "date-time"))
   @Nullable String from;
 
   @QueryParam("to")
   @Parameter(
-      description = "ISO-8601; now without it",
+      description = "ISO-8601. Default: now",
       schema = @Schema(type = SchemaType.STRING, format = "date-time"))
   @Nullable String to;
 
   @QueryParam("points")
   @DefaultValue("500")
   @Parameter(
-      description = "At most so many points",
+      description = "Maximum number of points",
       schema = @Schema(type = SchemaType.INTEGER, minimum = "1", maximum = "5000"))
   String points = "500";
 
@@ -51,11 +51,11 @@ public class RangeQuery {
     Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
-          "from", "must be before `to`; the range from " + begin + " to " + end + " holds nothing");
+          "from", "must be before `to`; the range from " + begin + " to " + end + " is empty");
     }
     if (Duration.between(begin, end).compareTo(LONGEST) > 0) {
       throw new InvalidInputException(
-          "from", "must not lie more than " + LONGEST.toDays() + " days before `to`");
+          "from", "must not be more than " + LONGEST.toDays() + " days before `to`");
     }
     return new Range(begin, end, points());
   }

@@ -40,19 +40,21 @@ public class ReliabilityResource {
   @GET
   @Operation(
       summary =
-          "Availability of each cluster against its objective, error budget, MTTR, RTO and RPO",
+          "Get the availability, error budget, MTTR, RTO and RPO of each cluster",
       description =
-          "Made from incidents: a cluster is not available from the first suspicion until a write"
-              + " was acknowledged, or while a switchover keeps its writers away.")
+          "Computed from incidents. A cluster counts as unavailable from the first"
++ " suspected failure until a write is acknowledged, and while a switchover"
++ " blocks writes.")
   @APIResponse(responseCode = "200", description = "Every cluster, by name")
   public Reliability reliability(
-      @Parameter(description = "ISO-8601; 30 days before `to` without it") @QueryParam("from")
+      @Parameter(description = "ISO-8601. Default: 30 days before `to`") @QueryParam("from")
           @Nullable String from,
-      @Parameter(description = "ISO-8601; now without it, and never later") @QueryParam("to")
+      @Parameter(description = "ISO-8601. Default and maximum: now") @QueryParam("to")
           @Nullable String to,
       @Parameter(
               description =
-                  "In percent of the time, for all; without it that of each cluster's policy")
+                  "Availability objective in percent for all clusters. Default: the"
++ " objective in each cluster's policy")
           @QueryParam("objective")
           @Nullable String objective) {
     Instant now = time.now();
@@ -61,7 +63,7 @@ public class ReliabilityResource {
     Instant begin = from == null ? end.minus(DEFAULT) : Moments.read("from", from);
     if (!begin.isBefore(end)) {
       throw new InvalidInputException(
-          "from", "must be before `to` and before now; the range holds nothing");
+          "from", "must be before `to` and before now; the range is empty");
     }
     Duration span = Duration.between(begin, end);
     if (span.compareTo(SHORTEST) < 0 || span.compareTo(LONGEST) > 0) {

@@ -49,8 +49,8 @@ public class SimulationsResource {
   public record Ended(int ended) {}
 
   @GET
-  @Operation(summary = "The simulations that run, newest first")
-  @APIResponse(responseCode = "200", description = "All of them")
+  @Operation(summary = "List running simulations, newest first")
+  @APIResponse(responseCode = "200", description = "The running simulations")
   public Running running() {
     Visible visible = caller.visible();
     return new Running(
@@ -62,11 +62,12 @@ public class SimulationsResource {
 
   @POST
   @Operation(
-      summary = "Simulate a fault of a node, a link or a region for a while",
+      summary = "Simulate a temporary fault of a node, a link or a region",
       description =
-          "In a lab it happens on the lab's network, and the program acts on it. Anywhere else it"
-              + " is only shown, marked as simulated; no decision sees it. It ends by itself.")
-  @APIResponse(responseCode = "201", description = "Begun; Location names it")
+          "In a lab, the fault is injected into the lab network and can trigger a"
++ " failover. Elsewhere it is only displayed, marked as simulated, and affects"
++ " no decision. The simulation ends automatically.")
+  @APIResponse(responseCode = "201", description = "Started; Location contains the URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response start(@Nullable SimulationForm form) {
     if (form == null) {
@@ -81,14 +82,14 @@ public class SimulationsResource {
 
   @DELETE
   @Operation(summary = "Stop all simulations")
-  @APIResponse(responseCode = "200", description = "How many were stopped")
+  @APIResponse(responseCode = "200", description = "The number of stopped simulations")
   public Ended stopAll() {
     return new Ended(simulations.stopAll(person()));
   }
 
   @DELETE
   @Path("{id}")
-  @Operation(summary = "Stop one simulation before its time")
+  @Operation(summary = "Stop a simulation")
   @APIResponse(responseCode = "204", description = "Stopped")
   public void stop(@PathParam("id") String id) {
     simulations.stop(PathIds.uuid("id", "a simulation's", id), person());

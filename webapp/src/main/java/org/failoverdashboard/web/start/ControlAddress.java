@@ -94,8 +94,9 @@ public class ControlAddress {
         giveUpSessions();
         LOG.log(
             Level.WARNING,
-            "The control database has failed over: its address leads to a server on timeline {0}."
-                + " All sessions with the one before are given up; see that it is stopped.",
+            "The control database has failed over: its address now points to a server"
++ " on timeline {0}. All connections to the previous server were discarded."
++ " Make sure that it is stopped.",
             Long.toString(Long.parseLong(now, 16)));
       }
       known = now == null ? before : now;
@@ -104,7 +105,7 @@ public class ControlAddress {
       if (!failing) {
         LOG.log(
             Level.WARNING,
-            "No new session tells where the control database''s address leads: {0}",
+            "Cannot check the timeline of the control database with a new connection: {0}",
             failure.getMessage());
       }
       failing = true;

@@ -10,10 +10,10 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 public class ControlDatabaseState implements ControlDatabase {
   private static final System.Logger LOG = System.getLogger(ControlDatabaseState.class.getName());
 
-  private static final Status ANSWERS = new Status(State.READY, "The control database answers.");
+  private static final Status ANSWERS = new Status(State.READY, "The control database is available.");
 
   private volatile Status current =
-      new Status(State.WAITING, "The control database was not asked yet.");
+      new Status(State.WAITING, "The control database has not been contacted yet.");
 
   @Override
   public Status status() {

@@ -47,12 +47,12 @@ final class DailyWork {
       makeRoom(connection);
     }
     if (Sql.one(daily, MAY_CHANGE, TEXT).equals("f")) {
-      LOG.log(Level.INFO, "The event store is append-only by grants: {0} may only append", user);
+      LOG.log(Level.INFO, "The event store is protected by privileges: {0} can only append", user);
     } else {
       LOG.log(
           Level.WARNING,
-          "The event store is append-only by a trigger alone: {0} owns it. Name another owner by"
-              + " FAILOVER_DB_OWNER_USER, see docs/history.md",
+          "The event store is protected only by a trigger, because {0} owns it. Set"
++ " FAILOVER_DB_OWNER_USER to a separate owner; see docs/history.md",
           user);
     }
   }
@@ -74,7 +74,7 @@ final class DailyWork {
           "select make_room(200)",
           "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
     } catch (SQLException full) {
-      LOG.log(Level.WARNING, "No room is kept for failovers on a full disk", full);
+      LOG.log(Level.WARNING, "Cannot reserve space in the control database for recording failovers on a full disk", full);
     }
   }
 }

@@ -51,19 +51,20 @@ class FleetSize {
     if (tunedSmall && !few) {
       LOG.log(
           Level.WARNING,
-          "{0} servers are watched, and this run is tuned for up to {1}. It needs less processor"
-              + " time after a restart, unless FAILOVER_TUNING is small.",
+          "{0} servers are monitored, but this instance is tuned for up to {1}. Restart"
++ " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
++ " small.",
           servers,
           MOST_SMALL);
     }
     try {
       if (few) {
-        Files.writeString(file, "At most " + MOST_SMALL + " servers are watched.\n");
+        Files.writeString(file, "At most " + MOST_SMALL + " servers are monitored.\n");
       } else {
         Files.deleteIfExists(file);
       }
     } catch (IOException failed) {
-      LOG.log(Level.WARNING, "The next start may be tuned for another number of servers", failed);
+      LOG.log(Level.WARNING, "Cannot record the fleet size. The next start may use the wrong JVM tuning.", failed);
     }
   }
 }

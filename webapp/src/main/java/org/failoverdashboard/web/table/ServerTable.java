@@ -101,8 +101,8 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
             .orElseThrow(() ->
                 new InvalidInputException(
                     "",
-                    "No row has the headers of a list of servers: it needs cluster and host. Known"
-                        + " are "
+                    "No header row was found. A server list needs the columns cluster"
++ " and host. Valid columns: "
                         + Column.known()));
     List<Violation> wrong = new ArrayList<>();
     Map<String, List<NodeForm>> clusters = new LinkedHashMap<>();
@@ -113,15 +113,15 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
     Map<Column, Object> above = new EnumMap<>(USUAL);
     for (TextRow row : sheet.rows()) {
       if (row.open()) {
-        wrong.add(new Violation("", "(line " + row.line() + ") opens a quote that never ends"));
+        wrong.add(new Violation("", "(line " + row.line() + ") has an unclosed quote"));
       } else if (row.isWiderThan(sheet.width())) {
         wrong.add(
             new Violation(
                 "",
                 "(line "
                     + row.line()
-                    + ") goes on behind the last header: put a value that holds the separator in"
-                    + " quotes, or head notes with remark"));
+                    + ") has more cells than the header row. Quote values that contain"
++ " the separator, or add a remark column for notes"));
       } else if (!row.isEmpty()) {
         Cells cells = new Cells(row, sheet.columns(), wrong);
         cells
@@ -298,11 +298,11 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
       Column column = Column.of(header).orElse(null);
       String line = "(line " + headers.line() + ") ";
       if (column == null && !header.isEmpty()) {
-        wrong.add(new Violation(header, line + "is not known here; known are: " + Column.known()));
+        wrong.add(new Violation(header, line + "is not a known column; valid columns: " + Column.known()));
       } else if (column != null
           && columns.putIfAbsent(column, i) != null
           && column != Column.REMARK) {
-        wrong.add(new Violation(header, line + "heads a second column of the same meaning"));
+        wrong.add(new Violation(header, line + "duplicates another column"));
       }
     }
     InvalidInputException.throwIfAny(wrong);
@@ -350,7 +350,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
           : Optional.of(
               violation(
                   column,
-                  "is empty below %s: fill in each, merged cells too; %s is the usual"
+                  "is empty below %s. Fill in every cell, including merged cells; the default is %s"
                       .formatted(last, USUAL.get(column))));
     }
 
@@ -420,12 +420,12 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
       } else if (host != null && host.matches("\\d+")) {
         wrong(
             Column.HOST,
-            "is no address, was "
+            "is not a valid address, was "
                 + host
-                + ": a spreadsheet took its dots for those of a number; have that column as text,"
-                + " and write the addresses anew");
+                + ". The spreadsheet may have converted it to a number. Format the column"
++ " as text and enter the addresses again");
       } else if ((named == null || isHost) && called.matches("[0-9.]+|.*:.*")) {
-        wrong(Column.NODE, "is missing: " + called + " is an address, which gives no name");
+        wrong(Column.NODE, "is missing: " + called + " is an IP address, so no node name can be derived from it");
       }
       return new NodeForm(
           called == null ? null : called.toLowerCase(Locale.ROOT).split("\\.", 2)[0],

@@ -51,14 +51,14 @@ final class Webhook implements Subscriptions.Subscriber {
       if (REFUSED.contains(status)) {
         LOG.log(
             Level.ERROR,
-            "The webhook refuses event {0} ({1}) with {2}; it is left out."
-                + " For people, add a channel on the page Alerts",
+            "The webhook rejected event {0} ({1}) with status {2}. The event is"
++ " skipped. To notify users, add a channel on the Alerts page.",
             event.event().id(),
             event.event().type(),
             status);
         return true;
       }
-      return status >= OK && status < REDIRECTED || later("it answered " + status);
+      return status >= OK && status < REDIRECTED || later("HTTP status " + status);
     } catch (IOException e) {
       return later(e.toString());
     } catch (InterruptedException e) {
@@ -82,7 +82,7 @@ final class Webhook implements Subscriptions.Subscriber {
   }
 
   private static boolean later(String why) {
-    LOG.log(Level.WARNING, "The webhook is tried again later: {0}", why);
+    LOG.log(Level.WARNING, "Webhook delivery failed and will be retried: {0}", why);
     return false;
   }
 }

@@ -89,7 +89,7 @@ public class WebhookTimer {
     try {
       subscriptions.deliver("webhook", types, event -> one.take(event) || isLater());
     } catch (HistoryUnavailableException away) {
-      LOG.log(Level.DEBUG, "The webhook waits for the control database", away);
+      LOG.log(Level.DEBUG, "Webhook delivery is waiting for the control database", away);
     }
   }
 

@@ -41,7 +41,7 @@ public final class DocumentText {
           "",
           "(line "
               + Math.max(1, line)
-              + ") holds a character that is not written in UTF-8; save the document as UTF-8");
+              + ") contains a character that is not valid UTF-8; save the document as UTF-8");
     }
     boolean marked = !text.isEmpty() && text.charAt(0) == MARK;
     return unfenced(text.subSequence(marked ? 1 : 0, text.length()).toString());

@@ -100,7 +100,7 @@ public final class InventoryYaml {
         if (parser.isCurrentAlias()) {
           int line = parser.currentTokenLocation().getLineNr();
           throw new InvalidInputException(
-              "", "(line " + line + ") an alias is not read; write out what it stands for");
+              "", "(line " + line + ") uses a YAML alias, which is not supported; replace it with its value");
         }
         if (token == JsonToken.VALUE_STRING
             && "password".equals(parser.currentName())
@@ -112,8 +112,9 @@ public final class InventoryYaml {
               "",
               "(line "
                   + line
-                  + ") has a password in typographic quotes; type straight ones instead, or around them"
-                  + " where they belong to it");
+                  + ") has a password in typographic quotes; use straight quotes instead,"
++ " or add them around the value if the typographic quotes are part of"
++ " the password");
         }
       }
     }
@@ -178,15 +179,15 @@ public final class InventoryYaml {
         String line = lines.get(i);
         if (MIXED.matcher(line).find()) {
           return Optional.of(
-              "(line " + (i + 1) + ") is indented by tabs and spaces; use spaces alone");
+              "(line " + (i + 1) + ") is indented by tabs and spaces; use only spaces");
         }
         if (line.indexOf(NO_BREAK) >= 0) {
           return Optional.of(
-              "(line " + (i + 1) + ") holds a no-break space; type an ordinary one instead");
+              "(line " + (i + 1) + ") contains a no-break space; use an ordinary space instead");
         }
         if (line.matches(".*[\u2018-\u201F\u00AB\u00BB].*")) {
           return Optional.of(
-              "(line " + (i + 1) + ") holds typographic quotes; type straight ones instead");
+              "(line " + (i + 1) + ") contains typographic quotes; use straight quotes instead");
         }
       }
       return Optional.empty();

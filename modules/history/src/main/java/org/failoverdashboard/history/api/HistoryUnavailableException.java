@@ -12,6 +12,6 @@ public class HistoryUnavailableException extends RuntimeException {
   }
 
   public HistoryUnavailableException(Throwable cause) {
-    super("History cannot be read: the control database does not answer. Try again later.", cause);
+    super("History cannot be read: the control database is unavailable. Try again later.", cause);
   }
 }

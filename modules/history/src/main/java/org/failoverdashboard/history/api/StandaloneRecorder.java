@@ -74,7 +74,7 @@ public final class StandaloneRecorder implements AutoCloseable {
   private static final class Migrated implements ControlDatabase {
     @Override
     public Status status() {
-      return new Status(State.READY, "its tables are there");
+      return new Status(State.READY, "the schema is migrated");
     }
 
     @Override

@@ -286,7 +286,7 @@ class HistoryBeans {
       try {
         fire.run();
       } catch (RuntimeException e) {
-        LOG.log(Level.ERROR, "A listener to history failed", e);
+        LOG.log(Level.ERROR, "A history listener failed", e);
       }
     }
   }

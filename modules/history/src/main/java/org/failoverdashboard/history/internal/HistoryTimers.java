@@ -103,7 +103,7 @@ public class HistoryTimers {
         case KEEP -> keep();
       }
     } catch (SQLException | RuntimeException e) {
-      LOG.log(Level.WARNING, "History: {0} failed and is tried again: {1}", duty, e);
+      LOG.log(Level.WARNING, "History task {0} failed and will be retried: {1}", duty, e);
     }
   }
 

@@ -23,7 +23,7 @@ public record AuditCursor(Instant at, long position) {
   public static AuditCursor parse(String text) {
     int dash = text.indexOf('-');
     if (dash < 1 || !text.matches("\\d{1,17}-\\d{1,18}")) {
-      throw new IllegalArgumentException("no cursor of the audit: " + text);
+      throw new IllegalArgumentException("Invalid audit cursor: " + text);
     }
     long micros = Long.parseLong(text.substring(0, dash));
     return new AuditCursor(

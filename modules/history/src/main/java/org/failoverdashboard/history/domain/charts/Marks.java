@@ -66,8 +66,8 @@ public final class Marks {
       return new Mark(promoted.at(), planned ? Kind.SWITCHOVER : Kind.FAILOVER, text, id);
     }
     return planned
-        ? new Mark(begun.at(), Kind.SWITCHOVER, "a switchover was ordered", id)
-        : new Mark(begun.at(), Kind.TROUBLE, before + " was in trouble", id);
+        ? new Mark(begun.at(), Kind.SWITCHOVER, "a switchover was requested", id)
+        : new Mark(begun.at(), Kind.TROUBLE, before + " had an incident without a failover", id);
   }
 
   private static @Nullable DomainEvent last(List<DomainEvent> events, String type) {
@@ -108,11 +108,11 @@ public final class Marks {
         Duration away = Duration.between(stopped.at(), event.at());
         marks.add(
             new Mark(
-                stopped.at(), Kind.RESTART, node + " was gone for " + Amounts.time(away), null));
+                stopped.at(), Kind.RESTART, node + " was unavailable for " + Amounts.time(away), null));
       }
     }
     gone.forEach((node, stopped) ->
-        marks.add(new Mark(stopped.at(), Kind.RESTART, node + " went away", null)));
+        marks.add(new Mark(stopped.at(), Kind.RESTART, node + " became unavailable", null)));
     return marks;
   }
 }

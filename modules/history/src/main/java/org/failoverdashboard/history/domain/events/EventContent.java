@@ -62,7 +62,7 @@ public record EventContent(
     try {
       return PayloadJson.PLAIN.writeValueAsBytes(this);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("An event that cannot be written", e);
+      throw new IllegalStateException("Cannot serialize the event", e);
     }
   }
 
@@ -75,7 +75,7 @@ public record EventContent(
     try {
       return PayloadJson.PLAIN.readValue(json, EventContent.class);
     } catch (IOException e) {
-      throw new IllegalArgumentException("This is no event: " + e.getMessage(), e);
+      throw new IllegalArgumentException("Cannot parse the event: " + e.getMessage(), e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class EventSchemas {
       List<Upcaster> before = byType.getOrDefault(upcaster.type(), List.of());
       if (upcaster.from() != FIRST + before.size()) {
         throw new IllegalArgumentException(
-            "The upcaster of %s from version %d does not follow one to that version"
+            "The upcaster of %s from version %d is out of sequence"
                 .formatted(upcaster.type(), upcaster.from()));
       }
       byType.put(upcaster.type(), plus(before, upcaster));

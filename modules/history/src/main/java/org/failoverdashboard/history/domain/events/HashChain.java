@@ -70,12 +70,12 @@ public final class HashChain {
   private static @Nullable String mismatch(Link before, StoredEvent event) {
     Link expected = before.next(event.content());
     if (event.version() != expected.version()) {
-      return "Event %s of stream %s has version %d where %d is due: an event is missing before it."
+      return "Event %s of stream %s has version %d, but %d was expected: an event is missing before it."
           .formatted(
               event.content().id(), event.content().stream(), event.version(), expected.version());
     }
     if (!event.hash().equals(expected.hash())) {
-      return "Event %s, version %d of stream %s, is not what was recorded: its content gives the hash %s, and it carries %s."
+      return "Event %s, version %d of stream %s, was modified: its computed hash is %s, but the stored hash is %s."
           .formatted(
               event.content().id(),
               event.version(),

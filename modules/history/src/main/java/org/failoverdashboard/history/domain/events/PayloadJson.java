@@ -46,7 +46,7 @@ public final class PayloadJson {
     try {
       return PLAIN.writeValueAsString(payload).replace(NUL, "\\ufffd");
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("A payload that is no JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -56,7 +56,7 @@ public final class PayloadJson {
       read.values().removeIf(value -> value == null);
       return read;
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("A payload that is no JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -64,7 +64,7 @@ public final class PayloadJson {
     try {
       return CANONICAL.readTree(payload);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("A payload that is no JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -72,7 +72,7 @@ public final class PayloadJson {
     try {
       return CANONICAL.writeValueAsString(tree);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("A JSON tree that cannot be written", e);
+      throw new IllegalStateException("Cannot serialize the JSON tree", e);
     }
   }
 }

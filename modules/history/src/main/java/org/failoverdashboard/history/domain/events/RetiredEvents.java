@@ -41,7 +41,7 @@ public record RetiredEvents(String stream, Link end, long events) {
         at,
         by,
         null,
-        "%,d events of %,d streams from before %s were kept long enough."
+        "Retention deleted %,d events in %,d streams that were older than %s."
             .formatted(events, retired.size(), before),
         Map.of(
             "before",

@@ -56,7 +56,7 @@ public final class NoteEvents {
     }
     String due = stripped(form.due());
     if (!due.isEmpty() && day(due) == null) {
-      wrong.add(new Violation("due", "must be a day such as 2026-12-24, was " + due));
+      wrong.add(new Violation("due", "must be a date such as 2026-12-24, was " + due));
     }
     InvalidInputException.throwIfAny(wrong);
     Map<String, Object> payload = new HashMap<>();
@@ -104,7 +104,7 @@ public final class NoteEvents {
   private static Optional<Violation> wrongText(String field, String text) {
     return text.isEmpty() || text.length() > LONGEST_TEXT
         ? Optional.of(
-            new Violation(field, "is required: write 1 to " + LONGEST_TEXT + " characters"))
+            new Violation(field, "is required: enter 1 to " + LONGEST_TEXT + " characters"))
         : Optional.empty();
   }
 

@@ -26,7 +26,7 @@ public record KeptState(String stream, @Nullable Map<String, Object> state) {
     if (state != null) {
       payload.put("state", state);
     }
-    String reason = "What the events of " + stream + " that are gone had made of it.";
+    String reason = "Saved the state of " + stream + " before retention deleted its oldest events.";
     return new DomainEvent(id, RetiredEvents.STREAM, TYPE, at, by, null, reason, payload);
   }
 

@@ -68,7 +68,7 @@ public final class ChartReader implements Charts {
   @Override
   public Chart chart(NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
     if (!from.isBefore(to) || points < 1 || points > MAX_POINTS) {
-      throw new IllegalArgumentException("no chart of " + points + " points: " + from + " " + to);
+      throw new IllegalArgumentException("Invalid chart request for " + points + " points: " + from + " " + to);
     }
     try (Connection connection = control.getConnection()) {
       Optional<Series> series = series(connection, node, wanted);

@@ -63,7 +63,7 @@ public final class ReplicaSource implements DataSource, ReportSource {
     this.replica = replica;
     this.oldest = oldest;
     this.time = time;
-    this.seen = new Seen(time.nanoTime(), null, "it was not asked yet", true);
+    this.seen = new Seen(time.nanoTime(), null, "it has not been checked yet", true);
   }
 
   /** Asks both how they stand; what fails is an answer, too. */
@@ -97,13 +97,13 @@ public final class ReplicaSource implements DataSource, ReportSource {
     String why =
         now.trouble() != null ? "the replica cannot be used: " + now.trouble() : tooOld(behind);
     return now.trouble() == null && !now.primary()
-        ? Optional.of(new Place(true, behind, why + ", and the primary does not answer"))
+        ? Optional.of(new Place(true, behind, why + ", and the primary is unavailable"))
         : Optional.of(new Place(false, null, why));
   }
 
   private static String tooOld(@Nullable Duration behind) {
     return behind == null
-        ? "the replica is behind by more than is known"
+        ? "the replica's lag is unknown"
         : "the replica is %.1f s behind".formatted(behind.toMillis() / 1e3);
   }
 
@@ -162,7 +162,7 @@ public final class ReplicaSource implements DataSource, ReportSource {
       Long replayed = number(asked, REPLAYED);
       long now = time.nanoTime();
       return replayed == null
-          ? new Seen(now, null, "it is no standby", primaryAnswers)
+          ? new Seen(now, null, "it is not a standby", primaryAnswers)
           : new Seen(now, staleness.behind(replayed, now).orElse(null), null, primaryAnswers);
     } catch (SQLException e) {
       return new Seen(time.nanoTime(), null, reason(e), primaryAnswers);
@@ -185,7 +185,7 @@ public final class ReplicaSource implements DataSource, ReportSource {
 
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
-    throw new SQLFeatureNotSupportedException("Who signs in is configured");
+    throw new SQLFeatureNotSupportedException("Only the configured credentials can be used");
   }
 
   @Override

@@ -72,10 +72,10 @@ final class AnchorReader {
         row.getString("stream"),
         row.getLong("version"),
         null,
-        "The events of stream %s before this one are gone, and the record of retention says %s."
+        "The earlier events of stream %s are missing, but the retention log records %s."
             .formatted(
                 row.getString("stream"),
-                told == 0 ? "nothing of it" : "that they went up to version " + told));
+                told == 0 ? "no deletion" : "a deletion up to version " + told));
   }
 
   private static Anchor anchor(ResultSet row) throws SQLException {

@@ -28,7 +28,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
     try {
       return new DiskEventJournal(file, maxBytes);
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "Events wait in memory alone: " + file + " cannot be used", e);
+      LOG.log(Level.ERROR, "Events are buffered in memory only: " + file + " cannot be used", e);
       return NONE;
     }
   }
@@ -40,7 +40,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
       tellWhenFull(kept);
       return kept;
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "Events wait in memory: " + file + " cannot be written", e);
+      LOG.log(Level.ERROR, "Events are buffered in memory only: " + file + " cannot be written", e);
       return false;
     }
   }
@@ -57,7 +57,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
       }
       return events;
     } catch (IOException e) {
-      throw new IllegalStateException("Kept events cannot be read from " + file, e);
+      throw new IllegalStateException("Cannot read buffered events from " + file, e);
     }
   }
 
@@ -66,7 +66,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
     try {
       journal.removeOldest();
     } catch (IOException e) {
-      throw new IllegalStateException("Written events cannot be removed from " + file, e);
+      throw new IllegalStateException("Cannot remove stored events from " + file, e);
     }
   }
 
@@ -106,7 +106,7 @@ public final class DiskEventJournal implements EventJournal, AutoCloseable {
 
   private void tellWhenFull(boolean kept) {
     if (!kept && !full) {
-      LOG.log(Level.WARNING, "{0} is full: further events wait in memory", file);
+      LOG.log(Level.WARNING, "{0} is full. Further events are buffered in memory.", file);
     }
     full = !kept;
   }

@@ -57,7 +57,7 @@ public final class DiskJournal implements AutoCloseable {
             file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       if (channel.tryLock() == null) {
-        throw new IOException("another process has " + file);
+        throw new IOException("another process has locked " + file);
       }
       recover();
     } catch (IOException | RuntimeException e) {
@@ -142,7 +142,8 @@ public final class DiskJournal implements AutoCloseable {
       Files.copy(file, aside, StandardCopyOption.REPLACE_EXISTING);
       LOG.log(
           Level.WARNING,
-          "{0} has {1} bytes at its end that are no whole record; they are cut off, a copy is {2}",
+          "{0} ends with {1} bytes that are not a valid record. The file is truncated;"
++ " the original is saved as {2}.",
           file,
           size - position,
           aside);

@@ -133,7 +133,7 @@ public final class JdbcEventStore implements EventStore {
   }
 
   private List<DomainEvent> seenWell(Connection connection) throws SQLException {
-    String reason = "its cluster was seen well again, and nobody was left to say so then";
+    String reason = "the cluster recovered, but no instance recorded the end of the incident at the time";
     return ends(connection, SEEN_WELL, IncidentPhase.RECOVERED, reason);
   }
 

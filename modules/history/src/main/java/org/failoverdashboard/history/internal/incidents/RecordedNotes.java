@@ -65,12 +65,12 @@ public final class RecordedNotes implements IncidentNotes {
   public void take(UUID incident, Actor by) {
     Incident taken = incident(incident);
     if (taken.endedAt() != null) {
-      throw new InvalidInputException("id", "has ended: nobody has to take it in hand any more");
+      throw new InvalidInputException("id", "refers to an incident that has ended and can no longer be acknowledged");
     }
     Incident.Holder before = taken.holder();
     if (before == null || !before.by().equals(by)) {
-      String from = before == null ? "" : ", after " + before.by().name();
-      tell(taken, IncidentProjection.TAKEN, by, by.name() + " has it in hand" + from, Map.of());
+      String from = before == null ? "" : ", taking over from " + before.by().name();
+      tell(taken, IncidentProjection.TAKEN, by, by.name() + " acknowledged the incident" + from, Map.of());
     }
   }
 

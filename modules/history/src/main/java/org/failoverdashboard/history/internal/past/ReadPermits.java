@@ -44,6 +44,6 @@ public final class ReadPermits {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new HistoryUnavailableException("Others look at history at this moment. Try again.");
+    throw new HistoryUnavailableException("Too many history queries are running. Try again later.");
   }
 }

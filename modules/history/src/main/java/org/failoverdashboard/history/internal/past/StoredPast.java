@@ -186,11 +186,11 @@ public final class StoredPast implements Past {
   private void requireKnown(Instant from, Instant to) throws SQLException {
     Instant now = time.now();
     if (from.isAfter(now)) {
-      throw new BeyondHistoryException("lies in the future: it is " + now + " now");
+      throw new BeyondHistoryException("is in the future (the current time is " + now + ")");
     }
     Instant begin = views.begin().orElse(now);
     if (to.isBefore(begin)) {
-      throw new BeyondHistoryException("lies before what is remembered, which begins at " + begin);
+      throw new BeyondHistoryException("is before the stored history, which begins at " + begin);
     }
   }
 

@@ -82,7 +82,7 @@ public final class EventRetention {
       events += went;
     }
     if (events > 0) {
-      LOG.log(Level.INFO, "{0} events were kept long enough and are gone", events);
+      LOG.log(Level.INFO, "Retention deleted {0} expired events", events);
     }
     return events;
   }

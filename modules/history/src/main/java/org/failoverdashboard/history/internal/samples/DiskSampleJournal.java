@@ -33,7 +33,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
     try {
       return new DiskSampleJournal(file, maxBytes);
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "Samples wait in memory alone: " + file + " cannot be used", e);
+      LOG.log(Level.ERROR, "Samples are buffered in memory only: " + file + " cannot be used", e);
       return NONE;
     }
   }
@@ -46,7 +46,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
       samples += kept ? batch.size() : 0;
       return kept;
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "Samples wait in memory: " + file + " cannot be written", e);
+      LOG.log(Level.ERROR, "Samples are buffered in memory only: " + file + " cannot be written", e);
       return false;
     }
   }
@@ -58,7 +58,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
       handedOut = records.stream().mapToInt(record -> record.length / SampleCodec.BYTES).sum();
       return records.isEmpty() ? List.of() : read(records.getFirst());
     } catch (IOException e) {
-      throw new IllegalStateException("Kept samples cannot be read from " + file, e);
+      throw new IllegalStateException("Cannot read buffered samples from " + file, e);
     }
   }
 
@@ -70,7 +70,7 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
       samples -= handedOut;
       handedOut = 0;
     } catch (IOException e) {
-      throw new IllegalStateException("Written samples cannot be removed from " + file, e);
+      throw new IllegalStateException("Cannot remove stored samples from " + file, e);
     }
   }
 

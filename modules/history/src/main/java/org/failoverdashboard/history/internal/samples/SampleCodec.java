@@ -43,7 +43,7 @@ public final class SampleCodec {
 
   public static List<Sample> read(byte[] bytes) {
     if (bytes.length % BYTES != 0) {
-      throw new IllegalArgumentException(bytes.length + " bytes are no whole samples");
+      throw new IllegalArgumentException(bytes.length + " bytes is not a multiple of the sample size");
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     List<Sample> samples = new ArrayList<>(bytes.length / BYTES);

@@ -72,7 +72,7 @@ public final class SampleUpkeep {
       dropped.addAll(partitions.drop(level, kept.isBefore(needed) ? kept : needed));
     }
     if (!dropped.isEmpty()) {
-      LOG.log(Level.INFO, "Samples kept long enough were dropped: {0}", dropped);
+      LOG.log(Level.INFO, "Dropped expired sample partitions: {0}", dropped);
     }
     return dropped;
   }

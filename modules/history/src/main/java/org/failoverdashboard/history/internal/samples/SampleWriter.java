@@ -172,7 +172,7 @@ public final class SampleWriter implements Runnable, SampleBacklog {
     if (storing) {
       LOG.log(
           Level.WARNING,
-          "Samples cannot be stored; they wait in {0} and are tried again: {1}",
+          "Cannot store samples. They are buffered in {0} and will be retried: {1}",
           journal,
           because);
     }
