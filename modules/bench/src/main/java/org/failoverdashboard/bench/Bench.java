@@ -14,7 +14,9 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Main;
 
-/** {@code ./failover bench NAME}: measures the real program. */
+/**
+ * The entry point of {@code ./failover bench NAME}.
+ */
 public final class Bench {
   private Bench() {}
 

@@ -1,8 +1,7 @@
 package org.failoverdashboard.bench;
 
 /**
- * How times are spread, to a tenth of a millisecond. Longer ones than {@value #LONGEST_MS} ms count
- * as that. It is used by one thread at a time.
+ * A latency histogram with 0.1 ms resolution, capped at {@value #LONGEST_MS} ms. Not thread-safe.
  */
 public final class Histogram {
   private static final int LONGEST_MS = 30_000;

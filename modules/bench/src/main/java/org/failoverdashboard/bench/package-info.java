@@ -1,2 +1,4 @@
-/** {@code ./failover bench}: what the real program takes, and what it survives. */
+/**
+ * Performance and durability benchmarks for {@code ./failover bench}.
+ */
 package org.failoverdashboard.bench;

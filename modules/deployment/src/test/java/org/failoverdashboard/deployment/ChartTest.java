@@ -16,7 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the chart makes, by the real Helm, is what Kubernetes takes. */
+/**
+ * Tests that Helm renders the chart into valid Kubernetes manifests.
+ */
 final class ChartTest {
   private static final Path KUBERNETES =
       Path.of(System.getProperty("failover.repository", "../.."), "modules/deployment/kubernetes")

@@ -30,9 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The image is built and runs: as nobody in particular, on a file system that it cannot write, with
- * a real PostgreSQL and Redis. It shares the network of this machine, so that nothing of that is
- * changed.
+ * Tests that the image runs as an unprivileged user on a read-only file system, with real PostgreSQL and Redis. It uses the host network.
  */
 @Tag("long")
 final class ImageIT {

@@ -23,8 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The commands of {@code docs/kubernetes.md} as they stand there, and {@code failover services}
- * with the rights that the chart gives it, against Kubernetes' own API server and controllers.
+ * Tests the commands in {@code docs/kubernetes.md} and {@code failover services}, with the chart's permissions, against a real Kubernetes API server.
  */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

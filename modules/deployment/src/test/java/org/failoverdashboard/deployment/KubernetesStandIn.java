@@ -15,8 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Keeps objects as the API of Kubernetes does: those of its types alone, each change made of the
- * version that is there (kubernetes.io, "API Concepts").
+ * A fake Kubernetes API with type validation and optimistic concurrency (kubernetes.io, "API Concepts").
  */
 final class KubernetesStandIn implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

@@ -13,7 +13,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 
-/** Manifests for Kubernetes, held against the types of its API. */
+/**
+ * Validates manifests against the Kubernetes API types.
+ */
 final class Manifests {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
   private static final String PROMETHEUS = "monitoring.coreos.com/v1";

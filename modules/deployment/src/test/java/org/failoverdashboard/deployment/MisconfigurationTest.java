@@ -17,9 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * What scanners look for, of all that matters here: the strictest of Kubernetes' levels
- * (kubernetes.io, "Pod Security Standards", Restricted), and the rules of {@code trivy config} that
- * are more than low. In the chart everything is switched on.
+ * Checks the deployment files against the Restricted Pod Security Standard and the {@code trivy config} rules above low severity, with all chart features enabled.
  */
 final class MisconfigurationTest {
   private static final Path CONTAINERS =

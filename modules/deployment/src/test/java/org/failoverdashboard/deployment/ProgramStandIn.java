@@ -9,7 +9,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.function.Supplier;
 
-/** Answers as the program's REST does, of a cluster billing and of one that has no primary yet. */
+/**
+ * A fake Failover Dashboard REST API with the cluster {@code billing} and a cluster without a primary.
+ */
 final class ProgramStandIn implements AutoCloseable {
   /** The id of billing. */
   static final String CLUSTER = "0199a000-0000-7000-8000-000000000000";

@@ -17,8 +17,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the servers' programs lie unpacked. Each version is unpacked once, beside its place, and
- * then renamed: nobody ever sees half of it, whoever else unpacks at the same time.
+ * Caches unpacked server binaries. Each version is unpacked into a temporary directory and then renamed, so concurrent processes never see a partial copy.
  */
 public final class BinaryCache {
   private static final String NAME = "failover-dashboard";

@@ -16,8 +16,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * Signs certificates for servers of a lab or a test, by the keytool of this Java. Everything it
- * makes lies in one directory.
+ * A certificate authority for labs and tests. It uses the JDK's keytool and keeps its files in one directory.
  */
 public final class CertificateAuthority {
   /** Of all key stores that it makes. */

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A direct child of this JVM that dies with it, even on {@code kill -9} (on Linux with util-linux
- * 2.33 or newer; elsewhere on an orderly end). What it prints goes into its log file.
+ * A child process that ends with this JVM and writes its output to a log file. On Linux with util-linux 2.33 or newer, this includes {@code kill -9}; elsewhere it requires an orderly shutdown.
  */
 public final class ChildProcess {
   private static final int LOG_TAIL_LINES = 12;

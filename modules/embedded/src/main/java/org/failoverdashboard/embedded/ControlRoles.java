@@ -8,8 +8,7 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * The embedded control database and its two roles: one owns all that is in it, the program works
- * with the other. Neither has the password of the superuser.
+ * Creates the embedded control database with its owner role and runtime role. Neither role has the superuser's password.
  */
 final class ControlRoles {
   static final String DATABASE = "failover";

@@ -13,9 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * The control database of an installation, for a command beside the program: the one that the
- * environment names, the embedded one where the program has it running, or the embedded one,
- * started for this command.
+ * Connects a CLI command to the external or embedded control database. It starts the embedded server if necessary.
  */
 public final class ControlServer implements AutoCloseable {
   private static final String DEFAULT_NAME = ControlRoles.DATABASE;

@@ -12,11 +12,8 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * An embedded control database that an earlier major version of PostgreSQL wrote, which the present
- * one does not read, and what is left of it once another one has its place.
- *
- * <p>Invariant: in its place is a whole one at any moment but that between two renamings, and then
- * the whole one beside it is given the place by the next start.
+ * Manages an embedded control database from an older PostgreSQL major version during its upgrade.
+ * <p>A complete database is always in place, except between two renames. If the upgrade stops there, the next start finishes the rename.
  */
 public final class EarlierControl {
   private static final String NEXT = "control.next";

@@ -2,7 +2,9 @@ package org.failoverdashboard.embedded;
 
 import org.jspecify.annotations.Nullable;
 
-/** A server cannot be unpacked, started or stopped. The message is a sentence for people. */
+/**
+ * Thrown when a server cannot be unpacked, started or stopped. The message is shown to the user.
+ */
 public final class EmbeddedServerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,8 +10,7 @@ import java.util.List;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
- * Makes a new data directory: beside its place, then renamed, so that there is never half of one,
- * however this program ends.
+ * Runs initdb in a temporary directory and renames it, so that a crash never leaves a partial data directory.
  */
 record Initdb(PostgresSettings settings) {
   private static final Duration LIMIT = Duration.ofSeconds(120);

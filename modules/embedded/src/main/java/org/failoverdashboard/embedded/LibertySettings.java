@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a Liberty server is started with.
- *
- * @param home of the Liberty installation
- * @param userDirectory holds {@code servers/failover}: configuration and application; only read
- * @param outputDirectory gets what the server writes: logs, its work area, its certificate
- * @param httpPort on the loopback address, unless the environment opens it
- * @param httpsPort on every address
- * @param environment of the process; the configuration's variables
- * @param jvmOptions on top of those in {@code jvm.options}
+ * Startup settings of a Liberty server.
+ * @param home the Liberty installation
+ * @param userDirectory contains {@code servers/failover}; read-only
+ * @param outputDirectory for logs, the work area and the certificate
+ * @param httpPort on the loopback address by default
+ * @param httpsPort on all addresses by default
+ * @param jvmOptions added to those in {@code jvm.options}
  */
 public record LibertySettings(
     Path home,

@@ -14,10 +14,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A control database that is being made: the one that the environment names, or a new embedded one.
- *
- * <p>Invariant: an embedded one has its place only once whoever makes it says that all of it is
- * there; until then nothing that was there is touched.
+ * The target control database of a restore or upgrade, either external or embedded.
+ * <p>An embedded database is moved into place only after the caller marks it as complete. Existing data is untouched until then.
  */
 public final class NewControlServer implements AutoCloseable {
   private final DataSource source;

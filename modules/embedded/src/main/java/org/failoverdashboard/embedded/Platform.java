@@ -10,8 +10,7 @@ import java.util.Locale;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
- * What kind of machine this is, in the words of the artifacts that bring the servers, and who runs
- * this on it.
+ * Detects the operating system, architecture, host name and current user.
  */
 public final class Platform {
   private static final int UID = readUid();

@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Says who listens on a port, as far as the system tells. */
+/**
+ * Identifies the process that listens on a port, for error messages.
+ */
 final class PortOwner {
   private static final Pattern PID = Pattern.compile("pid=(\\d+)|^p(\\d+)$", Pattern.MULTILINE);
 

@@ -15,10 +15,8 @@ import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
 /**
- * The PostgreSQL programs for this machine: those of the Maven artifact that the build chose,
- * unless the settings name others.
- *
- * @param home holds bin, lib and share
+ * Locates the PostgreSQL binaries: the bundled ones, unless the settings name another installation.
+ * @param home contains bin, lib and share
  */
 record PostgresBinaries(Path home) {
 

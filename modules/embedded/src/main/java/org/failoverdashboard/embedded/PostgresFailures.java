@@ -5,7 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
-/** Says in a sentence why a PostgreSQL server cannot do what it should, and what to do about it. */
+/**
+ * Translates failures of an embedded PostgreSQL server into actionable error messages.
+ */
 final class PostgresFailures {
   /**
    * What a server says of data that another major version wrote (miscinit.c, ValidatePgVersion).

@@ -6,20 +6,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a PostgreSQL server is started with.
- *
- * @param name stands in its process title and log
- * @param dataDirectory is initialised when it is empty or missing, else used as it is
- * @param log gets what the server prints
+ * Startup settings of an embedded PostgreSQL server.
+ * @param name shown in the process title and log
+ * @param dataDirectory initialized if empty or missing
  * @param port on the loopback address
- * @param superuser is made by initdb
- * @param password of the superuser
- * @param walSegmentMegabytes the size of a WAL segment in MiB: a power of two up to 1,024
- * @param parameters lines of postgresql.conf; {@code ALTER SYSTEM} overrides them
- * @param user as whom it runs
- * @param cache where the programs that the build brings lie unpacked
- * @param installed holds the bin of another PostgreSQL of this machine, to be used instead; null
- *     for none
+ * @param password the superuser's password
+ * @param walSegmentMegabytes a power of two up to 1,024
+ * @param parameters postgresql.conf settings; {@code ALTER SYSTEM} overrides them
+ * @param user the operating system user
+ * @param installed another PostgreSQL installation to use; null for the bundled one
  */
 public record PostgresSettings(
     String name,

@@ -12,8 +12,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole program on this machine: Liberty with the web application, and a control database and a
- * Redis of its own unless the settings name others.
+ * Runs a Failover Dashboard instance: Liberty, plus an embedded control database and Redis unless external ones are configured.
  */
 public final class Program implements AutoCloseable {
   /** For a new control database with its first WAL, Liberty's caches and some logs. */

@@ -24,17 +24,11 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one installation keeps to itself. Generated once and kept in a file that only its owner
- * reads.
- *
- * @param adminPassword of the user {@code admin}
- * @param secretKey 32 bytes in Base64: encrypts stored passwords, signs tokens
- * @param previousKey the one before, while it still opens what is stored or renews sessions; null
- *     otherwise
- * @param replacedAt since when everything is stored under the present key; null while it is being
- *     replaced, and where it never was
- * @param controlPassword of the embedded control database's superuser
- * @param redisPassword of the embedded Redis
+ * The generated secrets of an installation, stored in a file that only its owner can read.
+ * @param secretKey 32 bytes in Base64; encrypts stored passwords and signs tokens
+ * @param previousKey the key before a rotation, while it is still needed
+ * @param replacedAt when the last rotation finished; null during a rotation or if there was none
+ * @param controlPassword for the superuser of the embedded control database
  */
 public record ProgramSecrets(
     String adminPassword,

@@ -5,16 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How to run the whole program on this machine.
- *
- * @param repository whose build is run
- * @param directory for everything that the program keeps and writes
- * @param httpPort where it answers
- * @param httpsPort where it answers over TLS
- * @param environment on top of what the program itself sets: it goes first. Where it names {@code
- *     FAILOVER_DB_HOST} or {@code FAILOVER_REDIS_URL}, those servers are used instead of embedded
- *     ones
- * @param keepData true to keep what Redis holds over a restart
+ * Startup settings of a local Failover Dashboard instance.
+ * @param repository the build or installation to run
+ * @param directory the data directory
+ * @param environment overrides the generated settings; {@code FAILOVER_DB_HOST} and {@code FAILOVER_REDIS_URL} select external servers
+ * @param keepData whether Redis persists its data
  */
 public record ProgramSettings(
     Path repository,

@@ -4,14 +4,12 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a Redis server is started with.
- *
- * @param directory holds its files and its log
+ * Startup settings of an embedded Redis server.
+ * @param directory for data and logs
  * @param port on the loopback address
- * @param password of the default user; empty when none is asked for
- * @param keepData true to write every change to the directory, at most a second late
- * @param role whether it keeps data, or watches those that do
- * @param lines more of its configuration
+ * @param password empty to disable authentication
+ * @param keepData whether to persist changes, within a second
+ * @param lines additional configuration
  */
 public record RedisSettings(
     Path directory, int port, String password, boolean keepData, Role role, List<String> lines) {

@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Another program in place of this process, by execve(2): it keeps the process id, so that whoever
- * started this one ends that one, and nothing stays in memory beside it.
+ * Replaces this process with another through execve(2). The process ID is kept, so signals reach the new process and the launcher uses no more memory.
  */
 final class Replacement {
   private Replacement() {}

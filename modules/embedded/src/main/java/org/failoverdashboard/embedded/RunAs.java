@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** As whom a server runs: PostgreSQL refuses root. */
+/**
+ * Selects the operating system user for a server process, because PostgreSQL refuses to run as root.
+ */
 public sealed interface RunAs {
   /** What stands before the server's command. */
   List<String> prefix();

@@ -5,7 +5,9 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/** The signals that somebody here sends, by kill(2): Java itself sends only TERM and KILL. */
+/**
+ * POSIX signals sent through kill(2). Java itself can send only TERM and KILL.
+ */
 public enum Signal {
   INT(2, 2),
   QUIT(3, 3),

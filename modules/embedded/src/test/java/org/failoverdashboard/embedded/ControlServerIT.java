@@ -97,7 +97,7 @@ class ControlServerIT {
 
     assertThatThrownBy(() -> ControlServer.open(settings(Map.of()), TIME))
         .isInstanceOf(EmbeddedServerException.class)
-        .hasMessageContainingAll("without its secrets.properties", "copy that file");
+        .hasMessageContainingAll("without its secrets.properties", "Copy that file");
     assertThat(directory).isDirectoryNotContaining("glob:**secrets*");
   }
 

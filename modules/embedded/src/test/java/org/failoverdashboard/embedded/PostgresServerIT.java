@@ -83,7 +83,7 @@ class PostgresServerIT {
 
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
-          .hasMessageContaining("of PostgreSQL 12, and this release brings PostgreSQL " + ours)
+          .hasMessageContaining("by PostgreSQL 12. This release includes PostgreSQL " + ours)
           .hasMessageContaining("./failover restore FILE --data DIR");
     }
   }
@@ -180,7 +180,7 @@ class PostgresServerIT {
     try (PostgresServer server = server(settings().as(RunAs.Dropped.NOBODY))) {
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
-          .hasMessageContaining("cannot enter " + directory);
+          .hasMessageContaining("cannot access " + directory);
     }
   }
 

@@ -50,6 +50,6 @@ class ProgramSecretsTest {
 
     assertThatThrownBy(() -> ProgramSecrets.in(directory))
         .isInstanceOf(UncheckedIOException.class)
-        .hasStackTraceContaining("has no moment as secret.key.replaced, but yesterday");
+        .hasStackTraceContaining("has an invalid timestamp in secret.key.replaced: yesterday");
   }
 }

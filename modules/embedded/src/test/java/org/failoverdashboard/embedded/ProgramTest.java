@@ -234,7 +234,7 @@ final class ProgramTest {
 
     assertThatThrownBy(() -> start().kill())
         .isInstanceOf(EmbeddedServerException.class)
-        .hasMessageContainingAll("without its secrets.properties", "copy that file");
+        .hasMessageContainingAll("without its secrets.properties", "Copy that file");
     assertThat(data).isDirectoryNotContaining("glob:**secrets*");
   }
 

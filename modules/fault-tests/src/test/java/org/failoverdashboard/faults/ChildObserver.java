@@ -10,7 +10,9 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.embedded.Signal;
 
-/** An {@link ObserverProcess} seen from outside. */
+/**
+ * Controls an {@link ObserverProcess} from the test JVM.
+ */
 final class ChildObserver implements AutoCloseable {
   private final String name;
   private final ChildProcess process;

@@ -18,20 +18,14 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
- * A cluster as somebody may run it, and what happens to it. All of it follows from one number; each
- * part is drawn by a source of chance of its own, so that a change of one leaves the others.
- *
- * @param version of PostgreSQL
- * @param nodes the first one is the primary
- * @param settings of every node
- * @param synchronous which nodes have {@code synchronous_standby_names}
- * @param synchronousNames its value
- * @param needed how many standbys have to confirm a commit
- * @param superuser whether the program signs in as one; otherwise it has the roles of
- *     docs/roles.sql
- * @param statements that somebody ran before
- * @param greeting with which the clients' sessions begin
- * @param faults what happens, in this order
+ * A cluster configuration and fault sequence generated from a seed. Each part has its own random source, so changing one leaves the others stable.
+ * @param version the PostgreSQL version
+ * @param nodes the first is the primary
+ * @param synchronous which nodes set {@code synchronous_standby_names}
+ * @param needed the number of standbys that must confirm a commit
+ * @param superuser false to use the roles of docs/roles.sql
+ * @param statements setup SQL
+ * @param greeting SQL that starts each client session
  */
 record DrawnCluster(
     long seed,
@@ -294,7 +288,7 @@ record DrawnCluster(
     }
     lines.add("primary_conninfo: " + conninfo + (slots ? ", with slots" : ", without slots"));
     lines.add("synchronous_standby_names " + synchronous + ": " + synchronousNames);
-    lines.add("the program signs in " + (superuser ? "as a superuser" : "with docs/roles.sql"));
+    lines.add("Failover Dashboard connects " + (superuser ? "as a superuser" : "with docs/roles.sql"));
     habits.forEach(habit -> lines.add(habit.words));
     lines.addAll(statements);
     lines.add("clients begin with: " + greeting);

@@ -13,11 +13,10 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happens to a cluster.
- *
- * @param node to which, by its number; the first one is the primary
- * @param other the other end of a link; the node itself where there is none
- * @param later after what happened before
+ * A randomly generated fault.
+ * @param node the node index; the first is the primary
+ * @param other the other end of a link, or the node itself
+ * @param later the delay after the previous fault
  */
 record DrawnFault(Kind kind, int node, int other, Duration later) {
   enum Kind {

@@ -36,8 +36,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real servers of a drawn cluster, behind fault proxies: one between each node and the program,
- * one between it and its peers. Clients reach the servers themselves.
+ * The real servers of a randomized cluster. Monitoring and replication use fault proxies; clients connect directly.
  */
 final class DrawnServers implements AutoCloseable {
   static final Credentials PROGRAM = new Credentials("failover", "secret", "postgres");

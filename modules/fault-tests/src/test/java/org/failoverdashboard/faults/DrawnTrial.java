@@ -34,8 +34,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one drawn cluster: its servers, an observer, a client on every host; then what happens to
- * it, and the return of everything. Remembers what happened and what was said.
+ * Runs one randomized cluster through its faults and recovery, recording commits and events.
  */
 final class DrawnTrial {
   /** For what comes by itself, on a machine whose few cores carry several such clusters. */

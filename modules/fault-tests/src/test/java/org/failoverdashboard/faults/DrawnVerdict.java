@@ -19,7 +19,9 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.policy.Response;
 
-/** Whether a drawn cluster kept what it promised, and the program said what was true. */
+/**
+ * Checks a randomized trial for safety violations and incorrect predictions.
+ */
 final class DrawnVerdict {
   /** What a look at a server and an answer of it may take. */
   private static final Duration UNDERWAY = Duration.ofSeconds(1);
@@ -82,7 +84,7 @@ final class DrawnVerdict {
             seen.told().stream()
                 .map(Told::payload)
                 .anyMatch(it ->
-                    it.contains("to those who do not wait for a standby: ") && it.contains(owner)));
+                    it.contains("where synchronous commit is reduced or disabled: ") && it.contains(owner)));
   }
 
   private void oneWriter() {

@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A drill: an incident on purpose, undone by itself. */
+/**
+ * Tests that a drill switches over and back automatically.
+ */
 @Tag("long")
 @Timeout(240)
 class DrillIT {

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A region is emptied to the end and brought home, on real servers. */
+/**
+ * Tests region evacuation and failback on real servers.
+ */
 @Timeout(600)
 @Tag("slow")
 class EmptiedRegionIT {

@@ -33,11 +33,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real servers, a real control database and several observers, under a writer that
- * counts what is lost and a referee that looks for two primaries.
- *
- * <p>Each test ends with {@link #settle}: everything is mended and judged, and the next one finds a
- * healthy cluster, whose primary may be another node.
+ * A test environment with real servers, a control database and several instances. It checks for lost commits and split brain.
+ * <p>Each test ends with {@link #settle}, which restores and verifies the cluster. The primary may then be another node.
  */
 final class FaultLab implements AutoCloseable {
   static final String CLUSTER = "orders";

@@ -6,10 +6,7 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * Stops one observer exactly where it records something of a failover: its statement waits in the
- * control database. Nothing in the program knows of it.
- *
- * <p>At most one at a time.
+ * Blocks one instance at a chosen failover log write, inside the control database. Only one breakpoint can be active.
  */
 final class Hold implements AutoCloseable {
   /** What the observer is about to record. */

@@ -12,8 +12,7 @@ import org.failoverdashboard.lab.control.LabControl;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What an admin's rejoin command reaches: the lab's own control, behind a door that is shut at
- * first, as of a host that is still down.
+ * The target of the rejoin command in tests. It is initially unreachable, like a host that is still down.
  */
 final class Hosts implements AutoCloseable {
   private final LabControl control;

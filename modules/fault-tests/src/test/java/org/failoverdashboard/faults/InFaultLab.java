@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The tests of the class share one {@link FaultLab} with three nodes and three observers with all
- * others of its kind, and get it as a parameter. After each test it is mended and judged.
+ * Injects a shared {@link FaultLab} with three nodes and three instances. It is repaired and verified after each test.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

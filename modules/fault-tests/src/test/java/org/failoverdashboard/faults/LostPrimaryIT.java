@@ -72,7 +72,7 @@ class LostPrimaryIT {
         "every observer says unreachable",
         () -> lab.seats().stream().allMatch(seat -> seat.says() == Kind.PRIMARY_UNREACHABLE));
     lab.nothingHappensFor(Duration.ofSeconds(4));
-    assertThat(lab.leader().diagnosis().evidence()).contains("still heard by");
+    assertThat(lab.leader().diagnosis().evidence()).contains("still replicating to");
     lab.awaitWrite();
     lab.assertPrimary(primary);
   }

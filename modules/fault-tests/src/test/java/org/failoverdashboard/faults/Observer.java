@@ -32,8 +32,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One observer, made of the program's own parts: what the container does there by timers and
- * events, this does by a scheduler and calls.
+ * A test instance assembled from production components. A scheduler and direct calls replace the container's timers and events.
  */
 final class Observer implements AutoCloseable {
   private final ObserverSettings settings;

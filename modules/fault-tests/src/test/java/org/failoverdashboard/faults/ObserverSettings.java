@@ -14,13 +14,11 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * How one observer reaches everything, each over a link of its own.
- *
- * @param control where it reaches the control database
- * @param nodes where it reaches each node, by the node's name
- * @param signIn to every node
- * @param redis where it shares live state; empty for an observer without Redis
- * @param rejoinCommand the admin's template; empty when there is none
+ * The connection settings of a test instance.
+ * @param nodes addresses by node name
+ * @param signIn the credentials for all nodes
+ * @param redis empty to run without Redis
+ * @param rejoinCommand the command template; may be empty
  */
 record ObserverSettings(
     String name,

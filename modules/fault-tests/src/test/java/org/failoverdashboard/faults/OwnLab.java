@@ -12,8 +12,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tests of the class have a lab to themselves. After each test it is mended and judged; one
- * that cannot be mended is replaced, so that the next test does not fail for it.
+ * Gives a test class its own lab. The lab is repaired and verified after each test, or replaced if that fails.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OwnLab {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Scenarios 17 and 22: what the owner of a cluster does not want is not done, and it is said why.
+ * Scenarios 17 and 22: the policy, a pause or maintenance blocks an action, and the reason is reported.
  */
 @InFaultLab
 @Tag("slow")

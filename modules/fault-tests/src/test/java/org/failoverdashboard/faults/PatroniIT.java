@@ -45,8 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real Patroni, as Debian has it, decides about a cluster that this program watches: one decides,
- * and nothing is lost.
+ * Tests monitoring and operations on a cluster managed by a real Patroni.
  */
 @Tag("long")
 @Timeout(480)

@@ -14,8 +14,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /**
- * Connections to the control database, kept and tried before use as the program's own data source
- * does it, with the time limits of {@code liberty-config/control-database.xml}.
+ * A validating connection pool for the control database, with the timeouts of {@code liberty-config/control-database.xml}.
  */
 final class Pool implements DataSource, ConnectionEventListener, AutoCloseable {
   private static final int CONNECT_S = 2;

@@ -20,8 +20,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries to write on every node of a cluster all the time, straight at the servers, as a client that
- * runs on the node's own host does, and remembers every write that was acknowledged.
+ * Detects split brain by continuously writing directly to every node and recording the acknowledged commits.
  */
 final class Referee implements AutoCloseable {
   /**

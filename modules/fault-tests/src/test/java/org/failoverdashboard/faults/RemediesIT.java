@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever runs the statement of a finding as the program shows it is rid of that finding. */
+/**
+ * Tests that running the SQL suggested by a readiness finding resolves it.
+ */
 @Tag("slow")
 class RemediesIT {
   private static final String CLUSTER = "orders";

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 
-/** The cluster before something happens to its primary, to be held against what comes of it. */
+/**
+ * Captures a cluster before a primary failure, for comparison with the outcome.
+ */
 record Replaced(FaultLab lab, LabNode primary, long term, int timeline) {
   static Replaced from(FaultLab lab) {
     LabNode primary = lab.primary();

@@ -5,7 +5,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 
-/** An observer in this JVM, its network, its clocks, and all that it has told. */
+/**
+ * An in-process instance with its network, clocks and emitted events.
+ */
 final class Seat implements AutoCloseable {
   private final Network network;
   private final ShiftedTime time = new ShiftedTime();

@@ -23,8 +23,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./failover bench servers}: ordinary clusters of real servers by chance, and what chance
- * does to them. Ends with 1 when a promise was broken.
+ * Runs randomized fault trials on real servers for {@code ./failover bench servers}. It exits with 1 if a guarantee is violated.
  */
 final class ServersBench {
   /** From this version on the servers lie on the class path. */

@@ -13,7 +13,9 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Keeps one lab of each kind for the whole run; one that cannot be mended is replaced. */
+/**
+ * Caches one lab of each kind for the test run and replaces labs that cannot be repaired.
+ */
 final class SharedLabs implements ParameterResolver, AfterEachCallback {
   private static final Namespace LABS = Namespace.create(SharedLabs.class);
 

@@ -5,7 +5,9 @@ import java.time.Instant;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** One observer's clocks: its wall clock may jump. */
+/**
+ * An instance clock whose wall time can be shifted.
+ */
 final class ShiftedTime implements Time {
   private final Time system = new SystemTime();
   private volatile Duration shift = Duration.ZERO;

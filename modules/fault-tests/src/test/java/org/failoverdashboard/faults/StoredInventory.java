@@ -30,8 +30,7 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inventory as one observer reads it from the control database, with the observer's own way to
- * every node. A cluster's term never goes back, as in the program.
+ * Reads the inventory from the control database and substitutes one instance's proxy addresses. As in production, terms never decrease.
  */
 final class StoredInventory extends FixedInventory {
   private static final JsonMapper JSON =

@@ -5,8 +5,7 @@ import org.failoverdashboard.embedded.PostgresServer.StopMode;
 import org.failoverdashboard.faults.Hold.Moment;
 
 /**
- * A leader that is a process of its own and waits at one moment of its plan, and the observer in
- * this JVM that stands aside until it inherits.
+ * A leader process blocked during a plan, and an in-process instance that will take over from it.
  */
 final class Succession implements AutoCloseable {
   private static final String CHILD = "child";

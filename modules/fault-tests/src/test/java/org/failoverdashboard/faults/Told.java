@@ -3,11 +3,8 @@ package org.failoverdashboard.faults;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * What an observer told.
- *
- * @param type of the event
- * @param actor the rule or observer that caused it
- * @param payload as text
+ * An event emitted by a test instance.
+ * @param actor the rule or instance that caused it
  */
 record Told(String type, String actor, String reason, String payload) {
   private static final String MARK = "told\t";

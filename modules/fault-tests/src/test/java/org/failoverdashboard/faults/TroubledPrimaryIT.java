@@ -38,7 +38,7 @@ class TroubledPrimaryIT {
             fill(primary, crowd);
             endObservers(crowd.getFirst());
             fill(primary, crowd);
-            return everybodyIsRejected(lab, "no connection slot left");
+            return everybodyIsRejected(lab, "no free connection slots");
           });
       lab.nothingHappensFor(Duration.ofSeconds(2));
     } finally {
@@ -75,7 +75,7 @@ class TroubledPrimaryIT {
 
       lab.await(
           "every observer is rejected",
-          () -> everybodyIsRejected(lab, "rejects our user or password"));
+          () -> everybodyIsRejected(lab, "rejects the monitoring role's login"));
       lab.nothingHappensFor(Duration.ofSeconds(2));
     } finally {
       lab.execute(

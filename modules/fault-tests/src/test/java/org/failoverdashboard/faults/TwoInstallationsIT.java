@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What the program leaves on the servers: who acts on them, and in which term they were published.
+ * Tests the ownership and term markers that installations store on the servers.
  */
 @Timeout(360)
 @Tag("slow")

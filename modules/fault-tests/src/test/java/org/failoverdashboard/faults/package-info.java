@@ -1,6 +1,5 @@
 /**
- * What happens to real servers, and what must hold then: observers as in the program, each with a
- * network of its own, against clusters of the lab.
+ * Fault injection tests with real PostgreSQL servers and instances that each have their own network links.
  */
 @org.jspecify.annotations.NullMarked
 package org.failoverdashboard.faults;

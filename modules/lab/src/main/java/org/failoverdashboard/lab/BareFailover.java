@@ -15,9 +15,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.postgresql.PGConnection;
 
 /**
- * A failover with nothing around it: nobody is asked, nothing is recorded, and no old primary is
- * fenced. What it takes is what PostgreSQL and the machine take, and so the floor for a program
- * that does all of that.
+ * A minimal failover without voting, recording or fencing. Its duration is the baseline that PostgreSQL and the machine impose.
  */
 public final class BareFailover {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -102,7 +100,7 @@ public final class BareFailover {
       // as it has to
     }
     try (Connection stillThere = open(old)) {
-      throw new LabException(old.name() + " still answers " + stillThere + ".");
+      throw new LabException(old.name() + " still responds " + stillThere + ".");
     } catch (SQLException refused) {
       // as it has to
     }
@@ -130,7 +128,7 @@ public final class BareFailover {
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!holds(connection, condition)) {
       if (time.nanoTime() - limit > 0) {
-        throw new LabException("Waited " + PATIENCE.toSeconds() + " s in vain for " + condition);
+        throw new LabException("Timed out after " + PATIENCE.toSeconds() + " s waiting for " + condition);
       }
       time.sleep(POLL);
     }

@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
-/** The demo: two clusters, and the six regions over which they stand. */
+/**
+ * Defines the two clusters and six regions of the demo.
+ */
 public final class DemoTopology {
   /** Where the demo's observer and its clients stand. */
   public static final String OBSERVER_REGION = "eu-central-1";
@@ -73,7 +75,7 @@ public final class DemoTopology {
     try {
       return YAML.writeValueAsString(inventory);
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("Forms are always YAML", e);
+      throw new IllegalStateException("Cannot serialize the demo inventory", e);
     }
   }
 

@@ -6,7 +6,9 @@ import java.util.List;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** All that one lab process runs: clusters, and their writers. */
+/**
+ * Holds the clusters and write clients of one lab process.
+ */
 public final class Lab implements AutoCloseable {
   private final List<LabCluster> clusters;
   private final List<LabWriter> writers = new ArrayList<>();

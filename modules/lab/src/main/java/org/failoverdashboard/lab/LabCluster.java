@@ -72,7 +72,7 @@ public final class LabCluster implements AutoCloseable {
       } catch (SQLException | IOException e) {
         cluster.close();
         throw new LabException(
-            "Lab cluster " + spec.name() + " does not start: " + e.getMessage(), e);
+            "Lab cluster " + spec.name() + " failed to start: " + e.getMessage(), e);
       } catch (RuntimeException e) {
         cluster.close();
         if (!isBadLuck(e) || attempt == START_ATTEMPTS) {

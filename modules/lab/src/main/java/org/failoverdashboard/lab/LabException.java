@@ -2,7 +2,9 @@ package org.failoverdashboard.lab;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lab cannot do what it was asked for. The message is a sentence for people. */
+/**
+ * Thrown when a lab operation fails. The message is shown to the user.
+ */
 public final class LabException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

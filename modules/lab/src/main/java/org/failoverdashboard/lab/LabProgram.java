@@ -20,8 +20,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real program in Liberty, watching a lab: for the demo, the tests and the benchmarks. The
- * steps are called in their order by whoever shows progress; {@link #start} calls them all.
+ * Runs Failover Dashboard against a lab, for the demo, tests and benchmarks. {@link #start} runs all startup steps; a caller that shows progress can run them individually.
  */
 public final class LabProgram implements AutoCloseable {
   private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(90);
@@ -145,7 +144,7 @@ public final class LabProgram implements AutoCloseable {
       while (!isHealthy(cluster)) {
         if (time.nanoTime() - limit > 0) {
           throw new LabException(
-              "Cluster " + cluster.name() + " is not healthy in time: " + status(cluster));
+              "Cluster " + cluster.name() + " did not become healthy in time: " + status(cluster));
         }
         pause();
       }

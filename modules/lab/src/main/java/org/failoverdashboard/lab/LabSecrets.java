@@ -3,7 +3,9 @@ package org.failoverdashboard.lab;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** The passwords of one lab: made at its start, known to nobody else. */
+/**
+ * The passwords generated for one lab.
+ */
 public record LabSecrets(String superuser, String observer, String writer) {
   private static final SecureRandom RANDOM = new SecureRandom();
 

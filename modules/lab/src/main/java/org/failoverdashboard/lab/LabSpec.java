@@ -10,18 +10,14 @@ import org.failoverdashboard.embedded.RunAs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a lab cluster is made of.
- *
- * @param name of the cluster
- * @param nodes the first one starts as the primary
- * @param synchronous true to acknowledge a commit only when one standby has it on disk as well
- * @param parameters of PostgreSQL, on top of the lab's own
- * @param walSegmentMegabytes the size of a WAL segment in MiB
- * @param directory where its data and logs go; made when missing
- * @param user as whom the servers run
- * @param proxied false to have everybody reach the servers themselves: no link can be disturbed
- * @param installed holds the bin of another PostgreSQL of this machine; null for the one that the
- *     build brings
+ * The specification of a lab cluster.
+ * @param nodes the first starts as the primary
+ * @param synchronous whether commits wait for one standby
+ * @param parameters additional PostgreSQL settings
+ * @param directory for data and logs; created if missing
+ * @param user the operating system user
+ * @param proxied whether connections pass through fault proxies
+ * @param installed another PostgreSQL installation to use; null for the bundled one
  */
 public record LabSpec(
     String name,

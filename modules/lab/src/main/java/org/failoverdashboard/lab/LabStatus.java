@@ -6,7 +6,9 @@ import java.util.List;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** What runs in the lab now. */
+/**
+ * The current status of the lab's clusters and nodes.
+ */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record LabStatus(List<ClusterStatus> clusters) {
 

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.Base64;
 import org.failoverdashboard.embedded.Program;
 
-/** Speaks to the running program as its administrator, over the same REST as everybody else. */
+/**
+ * A REST client that calls Failover Dashboard as the administrator.
+ */
 public final class ProgramClient {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -97,7 +99,7 @@ public final class ProgramClient {
   private static JsonNode required(String method, String path, Answer answer) {
     if (answer.status() >= 300) {
       throw new LabException(
-          method + " " + path + " was answered with " + answer.status() + ": " + answer.body());
+          method + " " + path + " returned " + answer.status() + ": " + answer.body());
     }
     return answer.body();
   }
@@ -109,7 +111,7 @@ public final class ProgramClient {
       String version = response.headers().firstValue("ETag").orElse("");
       return new Answer(response.statusCode(), version, json(response.body()));
     } catch (IOException e) {
-      throw new LabException("The program at " + base + " does not answer: " + e, e);
+      throw new LabException("Failover Dashboard at " + base + " does not respond: " + e, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LabException("Interrupted while waiting for " + base, e);

@@ -29,7 +29,7 @@ final class Rejoin {
     }
     if (!primary.isPrimary()) {
       throw new LabException(
-          primary.name() + " is not a primary now: name the node that is, or start it first.");
+          primary.name() + " is not a running primary. Specify the current primary, or start it first.");
     }
     if (node.streamsFrom(primary)) {
       return false;
@@ -37,7 +37,7 @@ final class Rejoin {
     copyAndStart();
     if (!cluster.await(() -> node.streamsFrom(primary))) {
       throw new LabException(
-          node.name() + " started and does not stream; see " + node.server().settings().log());
+          node.name() + " started but is not streaming; see " + node.server().settings().log());
     }
     return true;
   }

@@ -7,7 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The command by which the program brings an old primary of the lab back. */
+/**
+ * Provides the rejoin command that turns a former lab primary into a standby.
+ */
 public final class RejoinScript {
   private static final String NAME = "rejoin.sh";
 

@@ -10,12 +10,8 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The disk under a server's WAL no longer answers: whoever commits hangs, whoever reads is served.
- *
- * <p>To the server it is the same: a process that flushes WAL holds the WAL write lock and never
- * returns from the kernel. Here it is stopped while it holds that lock, in the delay that {@code
- * commit_delay} makes before the flush (PostgreSQL manual, 28.5 and 19.5.1). The delay is that
- * session's alone: any other writer that had it too would hold the lock in its place.
+ * Simulates a stalled WAL disk: commits hang while reads succeed.
+ * <p>A backend is stopped during {@code commit_delay}, while it holds the WAL write lock (PostgreSQL manual, 28.5 and 19.5.1). Only that session has the delay; otherwise another writer could hold the lock instead.
  */
 public final class WedgedDisk implements AutoCloseable {
   private static final int ATTEMPTS = 20;
@@ -47,11 +43,11 @@ public final class WedgedDisk implements AutoCloseable {
         wedged.close();
       }
     } catch (SQLException e) {
-      throw new LabException("Cannot wedge the disk of " + primary.name(), e);
+      throw new LabException("Cannot stall the disk of " + primary.name(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new LabException("The disk of " + primary.name() + " does not get wedged.");
+    throw new LabException("The disk of " + primary.name() + " did not stall.");
   }
 
   private static WedgedDisk stopOneThatFlushes(PostgresServer server, Time time)
@@ -104,7 +100,7 @@ public final class WedgedDisk implements AutoCloseable {
     try {
       session.abort(Runnable::run);
     } catch (SQLException e) {
-      throw new LabException("The session that wedged the disk does not end", e);
+      throw new LabException("The session that stalled the disk did not end", e);
     }
   }
 }

@@ -31,7 +31,9 @@ import org.failoverdashboard.web.rest.Moments;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody has to know, and who looks after it. */
+/**
+ * REST endpoints to list and acknowledge alerts.
+ */
 @Path("alerts")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

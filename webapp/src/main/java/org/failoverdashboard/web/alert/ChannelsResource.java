@@ -28,7 +28,9 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Who is told of alerts, and who is not for a while. */
+/**
+ * REST endpoints for notification channels, alert routes and silences.
+ */
 @Path("alerting")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

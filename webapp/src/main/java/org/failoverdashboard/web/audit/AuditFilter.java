@@ -12,12 +12,9 @@ import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people look for in the audit, as REST and the page are asked for it. Null and empty mean
- * left out.
- *
- * @param from a moment such as 2026-11-24T12:00:00Z
- * @param to as {@code from}
- * @param text words that must all stand in the event
+ * Unvalidated audit search input from REST or the web console. Null or empty fields are ignored.
+ * @param from a time such as 2026-11-24T12:00:00Z, as is {@code to}
+ * @param text words that must all occur in the event
  */
 public record AuditFilter(
     @Nullable String actor,

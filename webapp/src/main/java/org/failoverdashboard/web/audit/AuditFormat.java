@@ -8,7 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.web.rest.EventItem;
 
-/** How the audit is written to a file: a line an event. */
+/**
+ * The file formats of an audit export.
+ */
 enum AuditFormat {
   /** RFC 4180, with a header. */
   CSV(

@@ -37,7 +37,9 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.ReadFrom;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that people and keys did or tried, allowed or denied. */
+/**
+ * REST endpoints to search and export the audit log.
+ */
 @Path("audit")
 @Tag(name = "History")
 @ReadFrom

@@ -6,7 +6,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Liveness;
 
 /**
- * Answers as long as this JVM does; depends on nothing, since a restart would mend nothing else.
+ * The liveness check. It ignores dependencies, because restarting this JVM would not fix them.
  */
 @Liveness
 @ApplicationScoped

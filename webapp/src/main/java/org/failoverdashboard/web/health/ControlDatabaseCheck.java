@@ -16,8 +16,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Asks the control database for an answer, and waits at most a second for it. Anybody may ask for
- * health: what the driver says, which names addresses, is told to those who signed in, on the page.
+ * Checks that the control database responds within a second. Driver errors are omitted, because they contain addresses and the health endpoint is public.
  */
 @Readiness
 @ApplicationScoped

@@ -10,7 +10,9 @@ import org.eclipse.microprofile.health.Startup;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 
-/** Up once the control database's tables are migrated and the inventory was read from them. */
+/**
+ * The startup check, which passes once the schema is migrated and the inventory is loaded.
+ */
 @Startup
 @ApplicationScoped
 public class InventoryCheck implements HealthCheck {

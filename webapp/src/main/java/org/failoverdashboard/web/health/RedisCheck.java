@@ -7,7 +7,9 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 
-/** Whether the live state can be shared with other instances. */
+/**
+ * Checks that Redis is available for sharing live state between instances.
+ */
 @Readiness
 @ApplicationScoped
 public class RedisCheck implements HealthCheck {

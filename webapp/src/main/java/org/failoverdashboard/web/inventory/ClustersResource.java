@@ -31,7 +31,9 @@ import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
-/** Clusters with their nodes and policies. Rooted so that other resources may add to clusters. */
+/**
+ * REST endpoints for clusters. The class path is the root, so that other resources can add paths below a cluster.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

@@ -16,7 +16,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Edits the inventory in the name of whoever sent the request, and finds what is stored. */
+/**
+ * Applies inventory edits on behalf of the caller and looks up stored objects.
+ */
 @ApplicationScoped
 public class Edits {
   @Inject private InventoryEditor editor;

@@ -20,7 +20,9 @@ import org.failoverdashboard.web.act.ReasonForm;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
-/** An operator's word that a cluster or a node is not to be touched, with the reason. */
+/**
+ * REST endpoints to pause a cluster and to put a node in maintenance.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

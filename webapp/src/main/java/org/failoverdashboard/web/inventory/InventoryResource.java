@@ -30,7 +30,9 @@ import org.failoverdashboard.web.yaml.Document;
 import org.failoverdashboard.web.yaml.YamlProvider;
 import org.jspecify.annotations.Nullable;
 
-/** The whole inventory as one document, in YAML or JSON. */
+/**
+ * REST endpoints to import and export the inventory.
+ */
 @Path("/inventory")
 @Tag(name = "Inventory")
 @ApplicationScoped

@@ -28,7 +28,9 @@ import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes of a cluster. Their version is the cluster's. */
+/**
+ * REST endpoints for nodes. A node shares the version of its cluster.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

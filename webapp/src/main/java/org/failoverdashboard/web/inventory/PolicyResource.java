@@ -21,7 +21,9 @@ import org.failoverdashboard.regions.api.edits.Stored;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
-/** What a cluster's owner wants done by itself. */
+/**
+ * REST endpoints for the failover policy of a cluster.
+ */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

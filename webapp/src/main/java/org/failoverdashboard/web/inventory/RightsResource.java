@@ -14,7 +14,9 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.failoverdashboard.regions.api.postgres.NodeRights;
 
-/** What the program may do on a node's server. */
+/**
+ * The REST endpoint that checks the PostgreSQL privileges of Failover Dashboard on a node.
+ */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Inventory")

@@ -8,7 +8,9 @@ import jakarta.ws.rs.ext.ReaderInterceptorContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
-/** Reads no request of more than {@value #MOST_BYTES} bytes. */
+/**
+ * Rejects request bodies larger than {@value #MOST_BYTES} bytes.
+ */
 @Provider
 public class BodyLimit implements ReaderInterceptor {
   /** An inventory of some thousand nodes fits. */

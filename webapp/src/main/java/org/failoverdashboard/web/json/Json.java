@@ -16,9 +16,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 
 /**
- * How this program writes and reads JSON everywhere: names in snake case, times as ISO-8601 in UTC,
- * nulls written; input with an unknown property, a property given twice or a value of another type
- * is refused.
+ * Produces the shared JSON mapper. It uses snake case and ISO-8601 times in UTC, and writes nulls. It rejects unknown or duplicate properties and mismatched types.
  */
 @ApplicationScoped
 public class Json {

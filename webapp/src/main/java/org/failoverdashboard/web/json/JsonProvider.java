@@ -8,10 +8,7 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
 
 /**
- * Lets REST read and write JSON as {@link Json} says, in place of the container's JSON-B. Liberty
- * makes it before CDI can help: with anything to inject into the constructor it is left out.
- * Jackson's library registers a provider of its own for the same media types; the priority puts
- * ours first.
+ * Makes JAX-RS use the mapper from {@link Json} instead of JSON-B. Liberty creates it before CDI is ready, so it cannot use constructor injection. The priority places it before Jackson's own provider.
  */
 @Provider
 @Priority(1)

@@ -12,10 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Errors by their cause: a thousand lines about one broken thing are one group with a number.
- *
- * <p>Invariant: there are at most {@value #MOST} groups; the one that was quiet for the longest
- * makes room.
+ * Groups and counts logged errors by cause. It keeps at most {@value #MOST} groups and evicts the least recently seen.
  */
 public final class ErrorGroups {
   static final int MOST = 200;

@@ -13,10 +13,8 @@ import org.eclipse.microprofile.metrics.Counter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears each error that is written into the log.
- *
- * <p>An extension of CDI, since Liberty starts the singletons of EJB before it tells any bean that
- * the application begins; and what is wrong with their settings they say at their start.
+ * Collects the errors that are written to the log.
+ * <p>It is a CDI extension because EJB singletons log configuration errors before ordinary beans receive the startup event.
  */
 public class ErrorListener implements Extension {
   private static final Logger ALL = Logger.getLogger("");

@@ -16,7 +16,9 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/** What went wrong inside this instance since it started, whoever of its parts wrote it. */
+/**
+ * The REST endpoint for the errors that this instance has logged since startup.
+ */
 @Path("errors")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")

@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Writes what happens into the log as well, with the id of the event: from a line one finds the
- * event, from the event the line and what stands around it. Each observer writes whatever it hears
- * of, so that one log tells all.
+ * Writes domain events to the log with their IDs, so that log lines and events can be correlated. Each instance also logs the events of other instances.
  */
 @ApplicationScoped
 class EventLines {

@@ -5,8 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Says with each line of the log what it is about. In JSON the fields are {@code ext_request},
- * {@code ext_cluster} and so on; logs for people leave them out (Open Liberty, "LogRecordContext").
+ * Adds context fields such as {@code ext_request} and {@code ext_cluster} to JSON log records. Plain-text logs omit them (Open Liberty, "LogRecordContext").
  */
 public final class LogFields {
   /** A piece of work. */

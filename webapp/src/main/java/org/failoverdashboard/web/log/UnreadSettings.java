@@ -9,7 +9,9 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Writes into the log what the launcher found: settings that nothing reads, misspelt ones say. */
+/**
+ * Logs the unknown settings, such as misspelled names, that the launcher found.
+ */
 @ApplicationScoped
 class UnreadSettings {
   private static final Logger LOG = System.getLogger(UnreadSettings.class.getName());

@@ -8,7 +8,9 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 
-/** How many events and samples wait for the control database, and how many could not be kept. */
+/**
+ * Exports metrics for pending and dropped events and samples.
+ */
 @ApplicationScoped
 class BacklogMetrics {
   void register(

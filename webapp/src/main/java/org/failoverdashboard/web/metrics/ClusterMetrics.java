@@ -32,8 +32,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How each cluster and each of its nodes is, by name and region. What is not known now is told as
- * no number: no comparison of Prometheus takes that for true.
+ * Exports gauges for each cluster and node. Unknown values are NaN, so they do not trigger Prometheus threshold alerts.
  */
 @ApplicationScoped
 class ClusterMetrics {

@@ -16,7 +16,9 @@ import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.web.security.AccessEvents.Rejection;
 
-/** How many attempts this instance denied, by kind: each kind is there from the start, at zero. */
+/**
+ * Counts denied access attempts by kind. Every counter exists from startup.
+ */
 @ApplicationScoped
 public class DeniedMetrics {
   /** What was wrong with an attempt. */

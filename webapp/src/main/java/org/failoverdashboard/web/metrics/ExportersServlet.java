@@ -21,9 +21,7 @@ import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 
 /**
- * Tells Prometheus where the exporters of all servers are, in the form of its HTTP service
- * discovery ("HTTP SD": a list of targets with their labels). The inventory knows on which host a
- * server is; the exporter stands beside it, on the same port everywhere.
+ * Serves Prometheus HTTP service discovery for the exporters of all nodes. Each exporter is assumed to run on its node's host, on a common port.
  */
 @WebServlet("/sd/v1/prometheus")
 public class ExportersServlet extends HttpServlet {

@@ -24,8 +24,7 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * How many nodes are in which state, how many clusters have which diagnosis, failovers, and what
- * this program itself stands on.
+ * Exports fleet-wide metrics for nodes, clusters, incidents and dependencies.
  */
 @ApplicationScoped
 public class FleetMetrics {

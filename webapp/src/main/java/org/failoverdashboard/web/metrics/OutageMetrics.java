@@ -24,8 +24,7 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * How often and how long nobody could write, by what brought it about and what came of it. Each
- * instance counts whatever it hears of, so that the counts of several must not be added up.
+ * Exports the count and duration of write outages by kind and outcome. Every instance counts all incidents, so do not sum across instances.
  */
 @ApplicationScoped
 class OutageMetrics {

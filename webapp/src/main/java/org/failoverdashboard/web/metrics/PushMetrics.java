@@ -9,7 +9,9 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.MetricUnits;
 import org.eclipse.microprofile.metrics.Timer;
 
-/** How many browsers are fed, and how fast. */
+/**
+ * Exports metrics for WebSocket sessions and push latency.
+ */
 @ApplicationScoped
 public class PushMetrics {
   private final AtomicInteger sessions = new AtomicInteger();

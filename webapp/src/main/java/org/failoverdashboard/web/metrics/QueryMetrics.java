@@ -9,7 +9,9 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.regions.api.edits.QueryCounts;
 
-/** How often a frequent query was answered from memory, and how often it had to be read. */
+/**
+ * Exports the hits, misses and size of the query cache.
+ */
 @ApplicationScoped
 public class QueryMetrics {
   @Inject private MetricRegistry registry;

@@ -16,9 +16,7 @@ import org.eclipse.microprofile.metrics.annotation.RegistryScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registries by a name that is known only at run time. Whoever has thousands of metrics spreads
- * them over several: a registry looks through all of its own before it takes another one, so that
- * 22,000 in one take minutes, and 22 in each of a thousand three seconds. All are told at /metrics.
+ * Looks up metric registries by a scope name chosen at run time. Registration scans the whole registry: 22,000 metrics take minutes in one registry and three seconds in a thousand. All scopes appear at /metrics.
  */
 @ApplicationScoped
 class ScopedRegistries {

@@ -23,9 +23,7 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.regions.api.edits.QueryCounts;
 
 /**
- * Tells as counters what other parts have counted: a counter of MicroProfile Metrics can only be
- * added to. Prometheus asks more rarely than it is added here. A name with {@code _total} may not
- * be that of a gauge without it: Prometheus takes both for one family.
+ * Periodically copies totals into MicroProfile counters, which can only be incremented. It runs more often than Prometheus scrapes. A counter's name without {@code _total} must differ from all gauge names, or Prometheus treats both as one family.
  */
 @Singleton
 @Startup

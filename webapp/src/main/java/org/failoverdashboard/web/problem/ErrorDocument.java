@@ -13,9 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Says that something failed where nobody else has: in an address that the server does not take, in
- * a page that found no control database, or in the server itself. Its own page names classes and
- * where in them it failed.
+ * Renders errors that no other handler caught. It replaces Liberty's error page, which exposes class names and source locations.
  */
 @WebServlet("/failed")
 public class ErrorDocument extends HttpServlet {

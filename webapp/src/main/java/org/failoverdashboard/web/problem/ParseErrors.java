@@ -14,8 +14,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says where a JSON or YAML document cannot be read, and why. The parser's own messages quote the
- * document, and what they quote may be a password: they are not passed on.
+ * Converts JSON and YAML parse errors to validation messages. The parser's own text is not used, because it may quote a password.
  */
 final class ParseErrors {
   private ParseErrors() {}

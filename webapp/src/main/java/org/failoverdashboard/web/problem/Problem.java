@@ -5,13 +5,11 @@ import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 
 /**
- * Why a request was not carried out (RFC 9457).
- *
- * @param type stable, for programs: {@code urn:failover:problem:invalid-input}
- * @param status the HTTP status
- * @param detail a sentence for people
- * @param instance the path that was asked for
- * @param errors each field of the request that is wrong; may be empty
+ * An RFC 9457 problem document that describes a failed request.
+ * @param type a stable identifier, such as {@code urn:failover:problem:invalid-input}
+ * @param detail a human-readable explanation
+ * @param instance the request path
+ * @param errors the invalid fields; may be empty
  */
 @Schema(name = "Problem", description = "Describes why a request failed (RFC 9457)")
 public record Problem(

@@ -7,7 +7,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
-/** Answers with a problem where REST does not: before it, and in servlets. */
+/**
+ * Writes problem responses from servlets and filters, outside JAX-RS.
+ */
 @ApplicationScoped
 public class ProblemWriter {
   @Inject private ObjectMapper json;

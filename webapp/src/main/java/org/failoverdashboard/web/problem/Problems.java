@@ -21,7 +21,9 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
-/** Says in a problem document what an exception means to whoever sent the request. */
+/**
+ * Maps exceptions to problem documents.
+ */
 public final class Problems {
   private static final int AWAY = 503;
   private static final int DEEPEST = 20;

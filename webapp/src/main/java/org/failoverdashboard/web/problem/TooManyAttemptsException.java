@@ -1,6 +1,8 @@
 package org.failoverdashboard.web.problem;
 
-/** Too many wrong passwords came before this one: it was not looked at. */
+/**
+ * Thrown when a sign-in attempt is throttled after too many wrong passwords.
+ */
 public final class TooManyAttemptsException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

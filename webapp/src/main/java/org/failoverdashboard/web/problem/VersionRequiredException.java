@@ -1,6 +1,8 @@
 package org.failoverdashboard.web.problem;
 
-/** A change was sent without the version that its sender saw. */
+/**
+ * Thrown when an update has no If-Match header.
+ */
 public class VersionRequiredException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

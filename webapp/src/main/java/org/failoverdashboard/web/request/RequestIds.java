@@ -15,8 +15,7 @@ import org.failoverdashboard.web.log.LogFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every request an id, or leaves it the one that the caller gave, and tells it in the answer:
- * the events of what was done carry it, and so do the lines in the log.
+ * Assigns an ID to each request, or keeps the caller's ID. The ID appears in the response, in events and in log records.
  */
 public class RequestIds extends HttpFilter {
   static final String HEADER = "X-Request-Id";

@@ -7,11 +7,10 @@ import org.failoverdashboard.history.api.charts.Chart;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chart as the interface shows it.
- *
- * @param observer whose samples they are; null when nobody ever sampled the node
- * @param level {@code raw}, {@code minute} or {@code hour}: the coarsest samples it was made from
- * @param stepMs how much time a point stands for
+ * The REST representation of a chart.
+ * @param observer the instance that took the samples; null if the node was never sampled
+ * @param level the coarsest resolution used: {@code raw}, {@code minute} or {@code hour}
+ * @param stepMs the interval that one point covers
  */
 public record ChartItem(
     String cluster,

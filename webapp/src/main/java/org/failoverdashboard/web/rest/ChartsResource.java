@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** The numbers of a node over time. */
+/**
+ * The REST endpoint for a node's metrics over time.
+ */
 @Path("clusters/{cluster}/nodes/{node}/samples")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -9,14 +9,11 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event as the API shows it.
- *
- * @param position its place among all events
- * @param version its place in its stream, from 1
- * @param incident the incident it belongs to; null outside incidents
- * @param cause the id of the event that led to this one; null when none is known
- * @param correlation the id of the order, incident or request it belongs to; null when it stands
- *     alone
+ * The REST representation of an event.
+ * @param position the global position
+ * @param version the position in its stream, from 1
+ * @param cause the ID of the causing event, if known
+ * @param correlation the ID of the related operation, incident or request, if any
  */
 public record EventItem(
     long position,

@@ -26,7 +26,9 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that happened, as it stands in the event store. */
+/**
+ * The REST endpoint for the event log.
+ */
 @Path("events")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -26,7 +26,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** What there is to tell about an incident, and what people add to it. */
+/**
+ * REST endpoints for incident reports, acknowledgements, notes and follow-ups.
+ */
 @Path("incidents")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

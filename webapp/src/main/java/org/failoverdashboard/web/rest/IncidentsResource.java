@@ -18,7 +18,9 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.web.access.Caller;
 
-/** Incidents with their phases, RTO in ms and RPO in bytes. */
+/**
+ * REST endpoints to list and read incidents.
+ */
 @Path("incidents")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -22,9 +22,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses query parameters that nobody reads, and doubtful values of those that are yes or no:
- * JAX-RS passes over both, so that {@code dryrun=true} and {@code dry_run=yes} would be carried
- * out. What is no number it would answer with 404 (Jakarta RESTful Web Services 3.1, 3.2).
+ * Rejects unknown query parameters and malformed boolean or integer values. JAX-RS would execute a request with {@code dryrun=true} or {@code dry_run=yes}, and return 404 for a malformed number (Jakarta RESTful Web Services 3.1, 3.2).
  */
 @Provider
 @Priority(Priorities.USER)

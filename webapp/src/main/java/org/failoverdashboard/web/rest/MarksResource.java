@@ -20,7 +20,9 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** What is written into the charts of a cluster, and beside them. */
+/**
+ * The REST endpoint for a cluster's chart annotations.
+ */
 @Path("clusters/{cluster}/marks")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -9,8 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * {@code GET /openapi}: the description of the REST interface that the build made; YAML, or JSON
- * for those who ask for it, as MicroProfile OpenAPI wants it.
+ * Serves the generated OpenAPI document at {@code /openapi}, as YAML or JSON.
  */
 @WebServlet(urlPatterns = "/openapi")
 public class OpenApiDocument extends HttpServlet {

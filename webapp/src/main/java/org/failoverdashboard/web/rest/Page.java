@@ -5,9 +5,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a list that is read from its newest end.
- *
- * @param nextCursor asks for what comes next; null when nothing does
+ * One page of a cursor-paginated list.
+ * @param nextCursor null on the last page
  */
 public record Page<T>(List<T> items, @Nullable String nextCursor) {
 

@@ -12,7 +12,9 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
-/** Which part of a list is asked for. Read by hand: a bad value is a 400 that says why. */
+/**
+ * Pagination query parameters. They are parsed here so that invalid values get a descriptive 400 response.
+ */
 public class PageQuery {
   static final int MAX_LIMIT = 1_000;
 

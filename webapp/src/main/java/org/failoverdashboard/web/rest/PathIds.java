@@ -3,7 +3,9 @@ package org.failoverdashboard.web.rest;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 
-/** Ids that stand in addresses. */
+/**
+ * Parses UUID path parameters.
+ */
 public final class PathIds {
   private PathIds() {}
 

@@ -11,8 +11,7 @@ import org.eclipse.microprofile.openapi.models.parameters.Parameter;
 import org.eclipse.microprofile.openapi.models.responses.APIResponses;
 
 /**
- * Says once, for every operation in the document, why it may not be carried out. The resources name
- * only what is theirs alone. The build runs this, see {@code openapi.properties}.
+ * Adds the common error responses to every operation in the OpenAPI document. It runs during the build; see {@code openapi.properties}.
  */
 public final class ProblemResponses implements OASFilter {
   @Override

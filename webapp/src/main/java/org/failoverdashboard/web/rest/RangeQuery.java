@@ -11,7 +11,9 @@ import org.failoverdashboard.history.api.charts.Charts;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
-/** Which time is asked for, and how finely. Read by hand: a bad value is a 400 that says why. */
+/**
+ * The time range and resolution parameters of a chart. They are parsed here so that invalid values get a descriptive 400 response.
+ */
 public class RangeQuery {
   private static final Duration DEFAULT = Duration.ofHours(1);
   private static final Duration LONGEST = Duration.ofDays(3_660);

@@ -6,7 +6,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Answers that may come from the read replica, and say so: {@link ReadFromHeader}. */
+/**
+ * Marks endpoints that may use the read replica; see {@link ReadFromHeader}.
+ */
 @NameBinding
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

@@ -9,9 +9,7 @@ import org.failoverdashboard.history.api.incidents.ReportSource;
 import org.failoverdashboard.history.api.incidents.ReportSource.Place;
 
 /**
- * Says in a header which server was read from, and how old what it shows may be: {@code
- * Failover-Read-From: replica; behind-ms=240} or {@code primary}. No header where no replica is
- * configured.
+ * Adds a response header with the data source and its lag: {@code Failover-Read-From: replica; behind-ms=240} or {@code primary}. It is omitted if no replica is configured.
  */
 @Provider
 @ReadFrom

@@ -21,7 +21,9 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** How well every cluster did over a time span. */
+/**
+ * The REST endpoint for cluster reliability statistics.
+ */
 @Path("reliability")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -15,9 +15,7 @@ import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.Problems;
 
 /**
- * Invariant: a call that changes something is answered with success only when the events of it are
- * in the store, or forced to the journal on disk. Whoever was answered finds it in history,
- * whatever is killed afterwards.
+ * Delays the success response to a modifying request until its events are durable. A confirmed change therefore appears in history even after a crash.
  */
 @Provider
 public class SafeAnswers implements ContainerRequestFilter, ContainerResponseFilter {

@@ -5,7 +5,9 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import org.failoverdashboard.history.api.events.Durability;
 
-/** Nothing that changes anything is answered before the record of it is safe. */
+/**
+ * Waits until the events of a request are stored or journaled.
+ */
 @ApplicationScoped
 public class SafeRecords {
   /**

@@ -27,7 +27,9 @@ import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/** Faults that people simulate: real in a lab, only shown anywhere else. */
+/**
+ * REST endpoints for fault simulations. Faults are real in a lab and only displayed elsewhere.
+ */
 @Path("simulations")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

@@ -18,10 +18,7 @@ import org.hibernate.jpa.HibernatePersistenceProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hibernate, set up on a thread of its own; {@code persistence.xml} names it. Liberty would set it
- * up before CDI, on the same thread: each takes seconds, and neither needs the other.
- *
- * <p>Invariant: whoever uses the factory before it is there waits for it.
+ * Initializes Hibernate on a background thread, in parallel with CDI, which saves seconds at startup. {@code persistence.xml} names this provider. Calls to the factory block until it is ready.
  */
 public final class BackgroundHibernate extends HibernatePersistenceProvider {
   private static final Logger LOG = System.getLogger(BackgroundHibernate.class.getName());

@@ -25,10 +25,7 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the control database's address to another server. Sessions outlive a name or a proxy that
- * is turned, and an old server that nobody stopped goes on taking their writes: one observer would
- * lead there while another leads on the new one. So a new session is asked every few seconds on
- * which timeline it is, and where that is another, all sessions are given up.
+ * Discards pooled connections when the control database fails over. Connections survive a DNS or proxy change, so two instances could otherwise become leader on different servers. Every few seconds, a new connection checks whether the timeline has changed.
  */
 @Singleton
 @Startup

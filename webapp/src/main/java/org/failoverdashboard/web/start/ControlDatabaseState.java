@@ -5,7 +5,9 @@ import java.lang.System.Logger.Level;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.regions.api.ControlDatabase;
 
-/** Remembers how it stands with the control database, and logs when that changes. */
+/**
+ * Tracks the status of the control database and logs its changes.
+ */
 @ApplicationScoped
 public class ControlDatabaseState implements ControlDatabase {
   private static final System.Logger LOG = System.getLogger(ControlDatabaseState.class.getName());

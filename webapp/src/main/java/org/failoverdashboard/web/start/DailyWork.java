@@ -8,10 +8,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * What the owner of the tables settles for daily work: which rights the program's user has, for how
- * long events are kept, and that a failover can be recorded on a full disk. Says how well the event
- * store is kept from that user: by grants where the tables belong to somebody else, by a trigger
- * alone otherwise.
+ * Configures the control database after migration: runtime privileges, event retention, and space reserved for failovers on a full disk. It also logs whether privileges or only a trigger protect the event store.
  */
 final class DailyWork {
   private static final Logger LOG = System.getLogger(DailyWork.class.getName());

@@ -12,8 +12,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the next start whether few servers are watched, by a file that {@code LibertyServer} looks
- * for: a JVM's compilers are chosen before anything in it can count.
+ * Maintains a marker file from which {@code LibertyServer} selects the JVM tuning at the next start. The JIT compilers must be chosen before the inventory can be read.
  */
 @ApplicationScoped
 class FleetSize {

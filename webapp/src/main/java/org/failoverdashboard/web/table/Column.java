@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a list of servers says of each, and how people head the columns. */
+/**
+ * The columns of a server list and their accepted header names.
+ */
 enum Column {
   CLUSTER("cluster name", "replication group", "group"),
   NODE("name", "node name", "server", "server name", "instance"),

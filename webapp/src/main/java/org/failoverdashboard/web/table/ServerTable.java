@@ -26,11 +26,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of servers as a spreadsheet saves it: a row for each, under a row of headers in any order.
- * What stands above the headers is a title.
- *
- * @param gaps empty cells that a new node may not have
- * @param lines in which each thing of the inventory was first named, by its path there
+ * A server list parsed from a spreadsheet export. Columns can be in any order, and rows above the header are ignored.
+ * @param gaps empty cells that are invalid for a new node
+ * @param lines the first source line of each inventory path
  */
 public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, Integer> lines) {
   private static final ClusterForm NO_CLUSTER = new ClusterForm(null, null, null, null, null);

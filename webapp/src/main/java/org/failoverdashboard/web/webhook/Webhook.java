@@ -18,7 +18,9 @@ import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.web.rest.EventItem;
 import org.jspecify.annotations.Nullable;
 
-/** Posts events to a system outside, each as REST shows it, until that takes it. */
+/**
+ * Posts events to an external webhook in their REST representation.
+ */
 final class Webhook implements Subscriptions.Subscriber {
   private static final Logger LOG = System.getLogger(Webhook.class.getName());
   private static final Duration PATIENCE = Duration.ofSeconds(5);

@@ -26,7 +26,9 @@ import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.network.Authorities;
 
-/** Tells a system outside what people may have to act on, where one is named. */
+/**
+ * Periodically delivers selected events to the webhook, if one is configured.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)

@@ -13,8 +13,7 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inventory, and who is told of alerts, or a part of both: what people keep under version
- * control. Null means left out.
+ * An import or export document with the inventory and the alerting configuration. Omitted sections are null.
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 @Schema(name = "InventoryForm")

@@ -24,7 +24,9 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.yaml.snakeyaml.LoaderOptions;
 
-/** The whole inventory as one YAML document. Anchors and aliases are refused: no bomb hides. */
+/**
+ * Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks.
+ */
 public final class InventoryYaml {
   private static final int DEEPEST = 20;
 

@@ -16,7 +16,9 @@ import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** The control database of the fleet, and what stands in it: asked past every proxy. */
+/**
+ * Gives tests direct access to the fleet's control database, bypassing the proxies.
+ */
 final class ControlDatabase implements AutoCloseable {
   static final String NAME = "failover";
 

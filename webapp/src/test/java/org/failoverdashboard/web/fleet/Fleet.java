@@ -31,11 +31,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
 
 /**
- * Three observers, each a Liberty with the built WAR, at one control database and one Redis. They
- * watch one synchronous cluster, {@code orders}, whose policy asks for two of them to agree. All
- * three are started at once on an empty control database, so that every start also tests that
- * tables are made once. It is started once for all tests of a JVM, and ends with it; a test leaves
- * it whole.
+ * Three Liberty instances that share a control database and Redis. They monitor the synchronous cluster {@code orders}, whose policy requires two votes. They start concurrently on an empty database, which also tests the migration lock. All tests in a JVM share them and must leave them healthy.
  */
 final class Fleet {
   static final String ORDERS = "orders";

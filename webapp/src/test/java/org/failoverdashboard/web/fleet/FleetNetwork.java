@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The network as one observer has it. The inventory, which all observers share, names hosts that
- * every observer resolves by a file of its own, to a loopback address of its own; there its own
- * proxies listen. So a fault between one observer and a node is no fault of the others.
+ * The network links of one instance. Each instance resolves the inventory's host names to its own proxies, so a fault can affect one instance alone.
  */
 final class FleetNetwork implements AutoCloseable {
   private final String address;

@@ -5,9 +5,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Holds one observer in the middle of a failover: in the control database, at a record that it is
- * about to make, a trigger waits for a lock that this gate holds. Everything that was recorded
- * before it has been done by then.
+ * Blocks an instance before a chosen failover log write, using a trigger that waits for a lock. All earlier steps have completed by then.
  */
 final class Gate implements AutoCloseable {
   private static final int LOCK = 4_711;

@@ -11,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.web.Programs;
 
-/** What one observer pushes to a browser, from its joining on. */
+/**
+ * Collects the WebSocket messages that one instance sends.
+ */
 public final class Pushed implements WebSocket.Listener, AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
 

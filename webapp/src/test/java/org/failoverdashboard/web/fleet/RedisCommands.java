@@ -6,7 +6,9 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Speaks to Redis past every proxy, in its inline commands. */
+/**
+ * Sends inline commands directly to Redis, bypassing the proxies.
+ */
 record RedisCommands(int port, String password) {
 
   /** What Redis answers to the command; only as far as it comes in one piece. */

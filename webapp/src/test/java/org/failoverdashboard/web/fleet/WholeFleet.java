@@ -2,7 +2,9 @@ package org.failoverdashboard.web.fleet;
 
 import org.junit.jupiter.api.AfterEach;
 
-/** Tests of the one fleet, each of which leaves it whole. */
+/**
+ * The base of tests that share the fleet and must leave it healthy.
+ */
 abstract class WholeFleet {
   final Fleet fleet = Fleet.get();
   final Await await = fleet.await();

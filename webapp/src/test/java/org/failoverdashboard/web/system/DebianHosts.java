@@ -17,8 +17,7 @@ import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Three database hosts and one for the program, each with a network and processes of its own;
- * debian-hosts.sh says what stands on them.
+ * Three database hosts and one application host in separate namespaces; see debian-hosts.sh.
  */
 final class DebianHosts implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -18,8 +18,7 @@ import java.util.Objects;
 import org.failoverdashboard.embedded.PortAllocator;
 
 /**
- * A channel of every kind: a real Alertmanager with whom it tells, a real mail server, and
- * stand-ins for what runs elsewhere. Other channels hear nothing meanwhile.
+ * Receivers for every channel type: a real Alertmanager, a real mail server and fakes for hosted services. Other channels receive nothing meanwhile.
  */
 final class Hearers implements AutoCloseable {
   /** Where each writes the headline, which begins with what has happened. */

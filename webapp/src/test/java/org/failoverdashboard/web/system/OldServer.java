@@ -9,8 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Speaks PostgreSQL's handshake as version 12 does, which is not to be had any more (PostgreSQL
- * manual, 54.2 "Message Flow"): lets everybody in, says its age, answers nothing else.
+ * A fake PostgreSQL 12 server that implements only the handshake (PostgreSQL manual, 54.2 "Message Flow").
  */
 final class OldServer implements AutoCloseable {
   private static final int SSL_REQUEST = 80877103;

@@ -12,7 +12,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.Programs;
 
-/** The program's REST as the administrator sees it: status, headers and body as they are. */
+/**
+ * A REST client that signs in as the administrator and returns raw responses.
+ */
 public final class Rest {
   private static final JsonMapper JSON = new JsonMapper();
 

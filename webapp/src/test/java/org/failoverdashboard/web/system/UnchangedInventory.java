@@ -6,7 +6,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Tests that edit the inventory of the running program, and leave it as they found it. */
+/**
+ * The base of tests that edit the inventory and must leave it unchanged.
+ */
 abstract class UnchangedInventory {
   static final String JSON = "application/json";
 

@@ -107,15 +107,16 @@ class ServerTableTest {
       delimiter = '|',
       value = {
         "cluster,host,prot      | a,db1,5432    | (line 1) is not known here",
-        "cluster,host,ip        | a,db1,10.0.0.1| (line 1) heads a second column",
+        "cluster,host,ip        | a,db1,10.0.0.1| (line 1) duplicates another column",
         "cluster,host,port      | a,db1,many    | (line 2) must be a whole number, was many",
         "cluster,host,port      | ,db1,5432     | cluster: (line 2) is missing",
         "cluster,host,port      | a,,5432       | host: (line 2) is missing",
         "cluster,host,port      | a,10.0.0.1,1  | node: (line 2) is missing",
-        "cluster,node,host      | a,b,192168100200 | host: (line 2) is no address, was 192168100200: a spreadsheet",
-        "cluster,host,remark    | a,db1,\"19 in | (line 2) opens a quote that never ends",
-        "cluster,host,password  | a,db1,p,q     | (line 2) goes on behind the last header",
-        "cluster,host,password, | a,db1,p,q     | (line 2) goes on behind the last header",
+        "cluster,node,host      | a,b,192168100200 | host: (line 2) is not a valid"
++ " address, was 192168100200. The spreadsheet",
+        "cluster,host,remark    | a,db1,\"19 in | (line 2) has an unclosed quote",
+        "cluster,host,password  | a,db1,p,q     | (line 2) has more cells than the header",
+        "cluster,host,password, | a,db1,p,q     | (line 2) has more cells than the header",
         "cluster,host           | ,             | There is no server below the headers",
         "cluster,host,latitude  | a,db1,north   | (line 2) must be degrees"
       })
@@ -148,7 +149,7 @@ class ServerTableTest {
     String list = "# from the wiki\nSerie;Serveur;Port\nbilling;db1;5432";
 
     assertThat(ServerTable.isOne(list)).isTrue();
-    assertThatThrownBy(() -> read(list)).hasMessageContaining("it needs cluster and host");
+    assertThatThrownBy(() -> read(list)).hasMessageContaining("needs the columns cluster and host");
   }
 
   @Test
@@ -187,10 +188,12 @@ class ServerTableTest {
                     .containsExactly(
                         tuple(
                             "port",
-                            "(line 3) is empty below 6432: fill in each, merged cells too; 5432 is the usual"),
+                            "(line 3) is empty below 6432. Fill in every cell,"
++ " including merged cells; the default is 5432"),
                         tuple(
                             "database",
-                            "(line 3) is empty below app: fill in each, merged cells too; postgres is the usual")));
+                            "(line 3) is empty below app. Fill in every cell, including"
++ " merged cells; the default is postgres")));
     assertThat(table.into(known).clusters()).hasSize(2);
     assertThatThrownBy(() -> read("cluster,host,port\na,x,6432\na,y,abc"))
         .isInstanceOfSatisfying(

@@ -31,7 +31,7 @@ class DocumentTextTest {
   void anOldCodePageIsNotGuessed() {
     assertThatThrownBy(() -> DocumentText.of(TEXT.getBytes(ISO_8859_1)))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("(line 2) holds a character that is not written in UTF-8");
+        .hasMessageContaining("(line 2) contains a character that is not valid UTF-8");
   }
 
   @Test

@@ -150,7 +150,7 @@ class InventoryYamlTest {
   void anAliasIsRefusedWithItsLine() {
     assertThatThrownBy(() -> read("regions: &all\n  - {code: a}\nclusters: *all\n"))
         .isInstanceOf(InvalidInputException.class)
-        .hasMessageContaining("(line 3) an alias is not read");
+        .hasMessageContaining("(line 3) uses a YAML alias");
   }
 
   @Test

@@ -14,10 +14,8 @@ import java.util.stream.Collectors;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * How one gets in: with the cookie that a browser gets on the page where people sign in. A password
- * with every request would cost what a password's hash is meant to cost.
- *
- * @param program where it answers
+ * A signed-in browser session. The cookie avoids the cost of hashing a password for every request.
+ * @param program the base URL
  * @param cookie name and value
  */
 public record BrowserSession(URI program, String cookie) {
@@ -42,7 +40,7 @@ public record BrowserSession(URI program, String cookie) {
           .map(cookie -> new BrowserSession(program, cookie.substring(0, cookie.indexOf(';'))))
           .orElseThrow(() ->
               new LauncherException(
-                  "The program does not let its administrator in; it answers "
+                  "Cannot sign in as the administrator: HTTP status "
                       + answer.statusCode()));
     } catch (IOException e) {
       throw new LauncherException("Cannot sign in at " + program + ": " + e.getMessage(), e);
@@ -55,7 +53,7 @@ public record BrowserSession(URI program, String cookie) {
   private static Map<String, String> form(String page, String password) {
     Matcher nonce = SENT_NONCE.matcher(page);
     if (!nonce.find()) {
-      throw new LauncherException("The page where people sign in has no nonce.");
+      throw new LauncherException("The sign-in page has no nonce.");
     }
     return Map.of(
         "form:user", "admin",

@@ -106,7 +106,7 @@ public final class Browsers implements AutoCloseable {
               .distinct()
               .collect(Collectors.joining(", "));
       throw new LauncherException(
-          closed() + " WebSockets were ended by the program at once: " + why);
+          closed() + " WebSockets were closed immediately by the server: " + why);
     }
   }
 
@@ -154,12 +154,12 @@ public final class Browsers implements AutoCloseable {
       int end = soFar.indexOf("\r\n\r\n");
       if (end >= 0) {
         if (!soFar.startsWith("HTTP/1.1 101")) {
-          throw new IOException("it answers " + soFar.lines().findFirst().orElse(""));
+          throw new IOException("unexpected response: " + soFar.lines().findFirst().orElse(""));
         }
         return buffer.flip().position(end + 4);
       }
     }
-    throw new IOException("it answers no HTTP");
+    throw new IOException("the response is not HTTP");
   }
 
   @Override

@@ -3,8 +3,7 @@ package org.failoverdashboard.bench.browsers;
 import org.failoverdashboard.bench.Histogram;
 
 /**
- * What some listeners received in a while. It is counted by one thread, and read by another once it
- * was handed over.
+ * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to the reader.
  */
 public final class FrameCounts {
   public final Histogram latency = new Histogram();

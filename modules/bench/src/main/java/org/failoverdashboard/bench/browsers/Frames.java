@@ -4,8 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Takes a server's side of a WebSocket apart (RFC 6455, 5.2: not masked), however the bytes come in
- * pieces. Fragmented messages and extensions are not asked for and not understood.
+ * Incrementally parses unmasked WebSocket frames from a server (RFC 6455, 5.2). Fragmentation and extensions are not supported.
  */
 final class Frames {
   private static final int TEXT = 1;

@@ -37,7 +37,7 @@ public record PushMessage(String type, long seq, long atMicros, JsonNode body) {
       }
       return all;
     } catch (IOException e) {
-      throw new UncheckedIOException("pushed what is no JSON", e);
+      throw new UncheckedIOException("The pushed message is not valid JSON", e);
     }
   }
 

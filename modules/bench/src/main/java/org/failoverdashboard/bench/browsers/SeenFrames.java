@@ -12,9 +12,7 @@ import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
 /**
- * A frame is the same for every listener that keeps up, so it is read as JSON once and known again
- * by its first bytes, its last ones and its length; the listeners would otherwise take the machine
- * for themselves. It is used by one thread.
+ * Caches parsed frames by prefix, suffix and length. All clients receive the same frames, and parsing each copy would saturate the CPU. Not thread-safe.
  */
 final class SeenFrames {
   private static final int BOUND = 512;
@@ -48,7 +46,7 @@ final class SeenFrames {
         new InflaterInputStream(new ByteArrayInputStream(bytes, from, length), inflater)) {
       return text.readAllBytes();
     } catch (IOException e) {
-      throw new UncheckedIOException("pushed what is not deflated", e);
+      throw new UncheckedIOException("Cannot decompress the pushed message", e);
     } finally {
       inflater.end();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * One thread that reads for many listeners, so that the listeners cost little beside the program.
+ * Reads many WebSockets on one thread, to keep the load generator's CPU usage low.
  */
 final class SocketLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 18;

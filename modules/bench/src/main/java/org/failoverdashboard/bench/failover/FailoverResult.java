@@ -66,7 +66,7 @@ public record FailoverResult(
     StringBuilder table = new StringBuilder();
     table.append(String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max"));
     append(table, "RTO: last to first commit", Run::rtoMs);
-    append(table, "detection: blow to confirmed", Run::detectMs);
+    append(table, "detection: fault to confirmed", Run::detectMs);
     append(table, "promotion: confirmed to promoted", Run::promoteMs);
     for (String phase : PHASES) {
       append(table, "suspected to " + phase, run -> run.phasesMs().getOrDefault(phase, Double.NaN));

@@ -26,7 +26,9 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** One blow to the primary, and everything until the cluster is whole again. */
+/**
+ * One benchmark run, from the injected primary failure until the cluster is healthy again.
+ */
 final class FailoverTrial {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -78,7 +80,7 @@ final class FailoverTrial {
     system.awaitHealthy();
     LabNode successor = await("a primary", cluster::primary);
     if (!cluster.awaitStreaming(successor)) {
-      throw new LauncherException("Not all stream from " + successor.name() + " in time.");
+      throw new LauncherException("Not all standbys streamed from " + successor.name() + " in time.");
     }
     return measured(incident, primary, successor, struckAt, beforeNanos);
   }
@@ -181,7 +183,7 @@ final class FailoverTrial {
       environment.pause(POLL);
     }
     throw new LauncherException(
-        "Waited " + LIMIT.toSeconds() + " s in vain for " + what + ": " + system.status(cluster));
+        "Timed out after " + LIMIT.toSeconds() + " s waiting for " + what + ": " + system.status(cluster));
   }
 
   /**

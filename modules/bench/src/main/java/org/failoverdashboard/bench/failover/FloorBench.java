@@ -21,8 +21,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * {@code ./failover bench floor}: what a failover takes on this machine with nothing around it. The
- * figures of {@code bench failover} are to be held against it, since machines differ tenfold.
+ * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code bench failover}, because machines differ tenfold.
  */
 public final class FloorBench {
   private static final Duration CALM = Duration.ofSeconds(2);
@@ -75,11 +74,11 @@ public final class FloorBench {
 
   private static String table(List<Moments> all) {
     return all.size()
-        + " failovers by a bare program\n"
+        + " minimal failovers\n"
         + String.format("%-34s %8s %8s %8s %8s%n", "ms", "min", "median", "p95", "max")
-        + row("blow to detected", all, Moments::detected)
-        + row("blow to promoted", all, Moments::promoted)
-        + row("blow to first commit acknowledged", all, Moments::written);
+        + row("fault to detected", all, Moments::detected)
+        + row("fault to promoted", all, Moments::promoted)
+        + row("fault to first commit acknowledged", all, Moments::written);
   }
 
   private static String row(String name, List<Moments> all, ToDoubleFunction<Moments> figure) {

@@ -33,8 +33,7 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /**
- * {@code ./failover bench region}: all primaries stand in one region, which is emptied by one
- * order, brought home by another, and lost in the end, while a client writes to every cluster.
+ * Measures evacuation, failback and loss of a region under write load, for {@code ./failover bench region}.
  */
 public final class RegionBench {
   private static final String REGION = "eu-central-1";
@@ -82,11 +81,11 @@ public final class RegionBench {
     Ending.closes("end-bench", system::close);
     Console console = environment.console();
     console.step(
-        "Starting the program and " + clusters + " clusters of two servers",
+        "Starting Failover Dashboard and " + clusters + " clusters of two servers",
         () -> bringUp(system, directory));
     Map<LabCluster, LabWriter> writers = new LinkedHashMap<>();
     system.lab().clusters().forEach(cluster -> writers.put(cluster, writer(cluster)));
-    console.step("Letting the program settle", () -> environment.pause(settle));
+    console.step("Warming up", () -> environment.pause(settle));
     List<Event> events = new ArrayList<>();
     try {
       events.add(event("emptied", system, writers, () -> order(system, "evacuate"), false));
@@ -141,14 +140,14 @@ public final class RegionBench {
       Map<LabCluster, LabWriter> writers,
       Runnable happens,
       boolean home) {
-    await("every cluster to be whole again", () -> isCalm(system));
+    await("every cluster to be healthy again", () -> isCalm(system));
     environment.pause(CALM);
     long before = environment.time().nanoTime();
     Instant begun = environment.time().now();
     happens.run();
     writers.forEach((cluster, writer) ->
         await(
-            cluster.name() + " to take writes " + (home ? "in " : "outside ") + REGION,
+            cluster.name() + " to accept writes " + (home ? "in " : "outside ") + REGION,
             () -> writes(cluster, writer, home)));
     await("the incident of every cluster", () -> phases(system, begun).size() == clusters);
     Map<String, Map<String, Double>> phases = phases(system, begun);
@@ -241,7 +240,7 @@ public final class RegionBench {
                 "POST", "/api/v1/regions/" + REGION + "/" + what, "{\"reason\": \"a benchmark\"}");
     if (answer.status() >= 300) {
       throw new LauncherException(
-          "The order was answered with " + answer.status() + ": " + answer.body());
+          "The request returned " + answer.status() + ": " + answer.body());
     }
     JsonNode move = answer.body().path("move");
     if (move.path("clusters").isEmpty()) {
@@ -262,7 +261,7 @@ public final class RegionBench {
 
   private void await(String what, BooleanSupplier happened) {
     if (!environment.await(LIMIT, POLL, happened)) {
-      throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
+      throw new LauncherException("Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }
   }
 }

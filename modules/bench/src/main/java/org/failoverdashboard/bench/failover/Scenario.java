@@ -10,7 +10,9 @@ import org.failoverdashboard.lab.ProgramClient.Answer;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.launcher.LauncherException;
 
-/** What befalls the primary in a benchmark of failovers. */
+/**
+ * The failure scenarios of the failover benchmark.
+ */
 enum Scenario {
   /** Its host loses power: the postmaster and all its children end at once. */
   KILL {
@@ -59,7 +61,7 @@ enum Scenario {
       Answer answer = target.program().send("POST", path, "{\"reason\": \"a benchmark\"}");
       if (answer.status() >= 300) {
         throw new LauncherException(
-            "The switchover was answered with " + answer.status() + ": " + answer.body());
+            "The switchover request returned " + answer.status() + ": " + answer.body());
       }
     }
   };

@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches in the audit of a large store, pages of its streams and reports. It is filled by the
- * server itself, so its hashes mean nothing; words are as rare and as common as in a language (the
- * rank of a word is the cube of a random number).
+ * Measures audit searches, event pages and reports on a large store. The events are generated in SQL, so their hashes are invalid. Word frequencies are skewed as in natural language.
  */
 final class AuditTrial {
   static final String REPORT = "report of an incident";
@@ -172,7 +170,7 @@ final class AuditTrial {
               .formatted(events, audited, indexBytes / (double) Math.max(1, audited)));
       table.append(HistoryResult.table(reads));
       table.append(
-          "Asked: p95 of a search at most %.0f ms, of a report %.0f ms, of a page of a stream %.0f ms: %s%n"
+          "Targets: p95 of a search at most %.0f ms, of a report %.0f ms, of a page of a stream %.0f ms: %s%n"
               .formatted(SEARCH_MS, REPORT_MS, HistoryResult.PAGE_MS, met() ? "met" : "MISSED"));
       return table.toString();
     }

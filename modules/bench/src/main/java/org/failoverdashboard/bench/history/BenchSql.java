@@ -5,7 +5,9 @@ import javax.sql.DataSource;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** What benchmarks ask and tell their own database. */
+/**
+ * Runs SQL on a benchmark's database.
+ */
 record BenchSql(DataSource control) {
   /** What is timed. */
   interface Work {

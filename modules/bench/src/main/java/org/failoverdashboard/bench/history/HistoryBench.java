@@ -29,9 +29,7 @@ import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./failover bench history}: writes events and samples as fast as they go, each kind by the
- * one writer that an observer has, into a PostgreSQL of its own with every commit on the disk; then
- * reads them as pages, charts and verify-history do.
+ * Measures history write throughput and query latency for {@code ./failover bench history}. It uses a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
  */
 public final class HistoryBench {
   private static final long MEGABYTES = 4_000;
@@ -51,9 +49,9 @@ public final class HistoryBench {
             Set.of("seconds", "days", "nodes", "events", "samples", "kills", "seed", "audit"));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
-          "It is ./failover bench history [--seconds N] [--days N] [--nodes N] [--events N]"
-              + " [--samples N], or ./failover bench history --audit EVENTS, or ./failover bench"
-              + " history --kills N [--seed N].");
+          "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
++ " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
++ " ./failover bench history --kills N [--seed N].");
     }
     Path directory = StateDirectory.of(environment.repository(), "bench-history");
     StateDirectory.takeEmpty(directory, "The benchmark of history");
@@ -90,14 +88,14 @@ public final class HistoryBench {
 
   private static void refuseSlow(boolean met) {
     if (!met) {
-      throw new LauncherException("Something was slower than asked.");
+      throw new LauncherException("A performance target was missed.");
     }
   }
 
   private static void written(String name, Object result, String table, Environment environment) {
     Path file = environment.repository().resolve("target/bench/" + name + ".json");
     ResultFile.write(file, result);
-    environment.console().say("\n" + table + "\nAll of it is in " + file);
+    environment.console().say("\n" + table + "\nWritten to " + file);
   }
 
   private static void audit(Arguments parsed, Path directory, Environment environment) {
@@ -121,7 +119,7 @@ public final class HistoryBench {
                 () -> new ProgramKills(directory, seed, environment).run(kills));
     written("history-kills", killed, killed.table(), environment);
     if (!killed.kept()) {
-      throw new LauncherException("Something that was answered for was not kept.");
+      throw new LauncherException("The durability check failed.");
     }
   }
 

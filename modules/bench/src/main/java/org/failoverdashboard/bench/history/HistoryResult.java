@@ -97,7 +97,7 @@ record HistoryResult(
             .formatted(nodes, rollUpMs, events.rows(), verifyMs));
     table.append(table(reads));
     table.append(
-        "Asked: %,.0f events and %,.0f samples a second, p95 of a page %.0f ms and of a chart of %d days %.0f ms: %s%n"
+        "Targets: %,.0f events and %,.0f samples a second, p95 of a page %.0f ms and of a chart of %d days %.0f ms: %s%n"
             .formatted(
                 EVENTS_A_SECOND,
                 SAMPLES_A_SECOND,

@@ -92,7 +92,7 @@ final class ReportTrial {
               .isPresent();
       times[i] = (environment.time().nanoTime() - began) / 1e6;
       if (!whole) {
-        throw new LauncherException("A report lacks what it should tell.");
+        throw new LauncherException("A report is incomplete.");
       }
     }
     return HistoryResult.ReadTimes.of(AuditTrial.REPORT, times);
@@ -177,7 +177,7 @@ final class ReportTrial {
 
     @Override
     public Credentials credentials(NodeId node) {
-      throw new UnsupportedOperationException("Nobody signs in there");
+      throw new UnsupportedOperationException("The benchmark has no node credentials");
     }
 
     @Override

@@ -4,17 +4,14 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 
 /**
- * What became of it.
- *
- * @param seed of what was killed when
- * @param programKills how often the program was killed
- * @param databaseKills how often the control database was killed
- * @param answered how many events were answered for
- * @param unanswered how many calls were cut off or refused: their events may be there or not
- * @param stored how many there are in the end; those that were killed before their answer count too
- * @param missing answered and not there
- * @param twice there more than once
- * @param chainHolds whether verify-history is content
+ * The result of a crash durability test.
+ * @param seed determines the kills
+ * @param answered acknowledged events
+ * @param unanswered interrupted or rejected calls, whose events may or may not be stored
+ * @param stored all stored events
+ * @param missing acknowledged but not stored
+ * @param twice stored more than once
+ * @param chainHolds whether the hash chains are intact
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record KillsResult(
@@ -46,19 +43,19 @@ public record KillsResult(
     %-46s %12s\
     """
         .formatted(
-            "the program was killed (seed " + seed + ")",
+            "the instance was killed (seed " + seed + ")",
             programKills,
             "the control database was killed",
             databaseKills,
-            "calls answered",
+            "calls acknowledged",
             answered,
             "calls cut off or refused",
             unanswered,
             "their events stored",
             stored,
-            "answered and missing",
+            "acknowledged but missing",
             missing,
-            "there more than once",
+            "stored more than once",
             twice,
             "every hash chain holds",
             chainHolds ? "yes" : "NO");

@@ -20,8 +20,7 @@ import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Several people who add notes to an incident by REST, as fast as they are answered, whatever
- * becomes of the program. The answer names the event.
+ * REST clients that continuously add incident notes and collect the acknowledged event IDs.
  */
 final class NoteClients implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
@@ -101,7 +100,7 @@ final class NoteClients implements AutoCloseable {
             .timeout(PATIENCE)
             .header("Authorization", authorization)
             .header("Content-Type", "application/json")
-            .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Somebody was answered\"}"))
+            .POST(HttpRequest.BodyPublishers.ofString("{\"text\": \"Durability benchmark\"}"))
             .build();
     try {
       HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());

@@ -27,8 +27,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 
 /**
- * Kills the real program and its control database by turns, at random moments, while people are
- * answered by REST, and counts what is left of what they were answered for.
+ * Kills Failover Dashboard and its control database at random times under REST load, then checks that all acknowledged events were stored.
  */
 public final class ProgramKills {
   private static final int LONGEST_LIFE_MS = 3_000;
@@ -106,7 +105,7 @@ public final class ProgramKills {
     }
     environment.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
     if (ofProgram) {
-      until("The program's port is free", () -> begun(() -> program.liberty().start()));
+      until("The HTTP port is free", () -> begun(() -> program.liberty().start()));
     }
     if (ofDatabase) {
       environment.pause(Duration.ofMillis(random.nextInt(LONGEST_DEATH_MS)));
@@ -126,7 +125,7 @@ public final class ProgramKills {
 
   private void awaitAnswers(NoteClients clients) {
     int before = clients.answers();
-    until("Somebody is answered", () -> clients.answers() > before);
+    until("A request succeeds", () -> clients.answers() > before);
   }
 
   private void until(String what, BooleanSupplier condition) {
@@ -158,7 +157,7 @@ public final class ProgramKills {
         environment.time().now(),
         Actor.observer("bench"),
         incident,
-        "Somebody has to be answered",
+        "Durability benchmark",
         Map.of());
   }
 

@@ -27,7 +27,9 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.flywaydb.core.Flyway;
 
-/** Kills whoever records, or the control database, at random moments, and counts what is left. */
+/**
+ * Kills the event recorder or the control database at random times and checks for lost events.
+ */
 public final class RecorderKills {
   private static final String PASSWORD = "killed";
   private static final int LONGEST_LIFE_MS = 4_000;
@@ -141,7 +143,7 @@ public final class RecorderKills {
       hearing.add(Thread.ofPlatform().daemon().start(() -> hear(process)));
       return process;
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot start what is to be killed", e);
+      throw new UncheckedIOException("Cannot start the recorder process", e);
     }
   }
 
@@ -163,7 +165,7 @@ public final class RecorderKills {
     try {
       if (!program.waitFor(LAST_WRITES.toMillis(), TimeUnit.MILLISECONDS)) {
         program.destroyForcibly();
-        throw new LauncherException("What waits was not written within " + LAST_WRITES);
+        throw new LauncherException("Pending events were not written within " + LAST_WRITES);
       }
       for (Thread thread : hearing) {
         thread.join();

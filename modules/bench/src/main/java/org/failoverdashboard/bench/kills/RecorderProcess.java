@@ -21,8 +21,7 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Records events from several threads as REST does, and prints the id of each once it may be
- * answered for. Ends when its input does, after what waits is written.
+ * A process that records events concurrently and prints each ID once it is durable. It drains its queue and exits when its input closes.
  */
 public final class RecorderProcess {
   private static final int THREADS = 8;
@@ -99,7 +98,7 @@ public final class RecorderProcess {
         time.now(),
         Actor.person("bench"),
         null,
-        "Somebody was answered",
+        "Durability benchmark",
         Map.of("thread", Thread.currentThread().threadId()));
   }
 }

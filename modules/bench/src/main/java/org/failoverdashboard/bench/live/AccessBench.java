@@ -18,8 +18,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * {@code ./failover bench access}: what others feel of connections that send their request as
- * slowly as they can (slow loris).
+ * Measures how slow clients (Slowloris) affect other requests, for {@code ./failover bench access}.
  */
 public final class AccessBench {
   private static final String PART = "access";
@@ -48,7 +47,7 @@ public final class AccessBench {
   public static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("connections", "seconds"));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("It is ./failover bench access [--connections N] [--seconds N].");
+      throw new LauncherException("Usage: ./failover bench access [--connections N] [--seconds N].");
     }
     new AccessBench(
             parsed.count("connections", 1_000),
@@ -61,7 +60,7 @@ public final class AccessBench {
     Path directory = StateDirectory.of(environment.repository(), "bench-access");
     StateDirectory.takeEmpty(directory, "The benchmark of access");
     Console console = environment.console();
-    Program program = console.make("Starting the program", () -> start(directory));
+    Program program = console.make("Starting Failover Dashboard", () -> start(directory));
     Ending.closes("end-program", program::kill);
     console.step("Waiting until it is ready", program::awaitReady);
     RestLoad asking =

@@ -23,8 +23,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * {@code ./failover bench alerts}: what Prometheus reads of a thousand clusters, and what people
- * hear when all of them are in trouble at once.
+ * Measures metric scrapes and notifications when a large fleet fails at once, for {@code ./failover bench alerts}.
  */
 public final class AlertsBench {
   private static final String METRICS = "metrics";
@@ -46,7 +45,7 @@ public final class AlertsBench {
   public static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("clusters", "seconds"));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("It is ./failover bench alerts [--clusters N] [--seconds N].");
+      throw new LauncherException("Usage: ./failover bench alerts [--clusters N] [--seconds N].");
     }
     int clusters = parsed.count("clusters", 1_000);
     Path directory = StateDirectory.of(environment.repository(), "bench-alerts");
@@ -55,15 +54,15 @@ public final class AlertsBench {
     Figures figures = new Figures();
     try (ProgramUnderLoad stage =
         console.make(
-            "Starting the program and " + clusters + " clusters",
+            "Starting Failover Dashboard and " + clusters + " clusters",
             () ->
                 ProgramUnderLoad.set(
                     directory, ServerKind.STAND_IN, clusters, PROBE_INTERVAL_MS, environment))) {
       Ending.closes("end-alerts", stage::close);
-      console.step("Letting it settle", () -> environment.pause(SETTLE));
+      console.step("Warming up", () -> environment.pause(SETTLE));
       console.step("Reading the metrics", () -> scrape(stage, figures));
       Duration length = Duration.ofSeconds(parsed.count("seconds", 60));
-      console.step("Ending every server", () -> trouble(stage, length, figures));
+      console.step("Stopping every server", () -> trouble(stage, length, figures));
     }
     Path file = environment.repository().resolve("target/bench/alerts.json");
     ResultFile.write(file, figures.result(clusters));

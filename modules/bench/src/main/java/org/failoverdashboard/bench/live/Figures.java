@@ -9,7 +9,9 @@ import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.live.LiveBench.Part;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code bench live} measured, in its order. It is used by one thread. */
+/**
+ * Collects benchmark measurements in order. Not thread-safe.
+ */
 final class Figures {
   private final List<Figure> figures = new ArrayList<>();
 

@@ -96,7 +96,7 @@ public final class LiveBench {
     ProgramUnderLoad[] set = new ProgramUnderLoad[1];
     Console console = environment.console();
     console.step(
-        "Starting the program and " + nodes + " regions with a node each",
+        "Starting Failover Dashboard and " + nodes + " regions with a node each",
         () ->
             set[0] =
                 ProgramUnderLoad.set(
@@ -104,7 +104,7 @@ public final class LiveBench {
     try (ProgramUnderLoad stage = set[0]) {
       Ending.closes("end-live", stage::close);
       console.step(
-          "Letting the program settle for " + settings.settle().toSeconds() + " s",
+          "Warming up for " + settings.settle().toSeconds() + " s",
           () -> environment.pause(settings.settle()));
       for (Part part : parts) {
         measured(part, stage);

@@ -16,7 +16,9 @@ import javax.net.ssl.X509TrustManager;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.launcher.LauncherException;
 
-/** What the program counts itself, as Prometheus reads it. */
+/**
+ * Scrapes the Prometheus metrics of Failover Dashboard.
+ */
 final class Metrics {
   private final URI address;
   private final String authorization;
@@ -50,7 +52,7 @@ final class Metrics {
               HttpRequest.newBuilder(address).header("Authorization", authorization).build(),
               HttpResponse.BodyHandlers.ofString());
       if (answer.statusCode() != 200) {
-        throw new LauncherException(address + " answers " + answer.statusCode());
+        throw new LauncherException(address + " returned " + answer.statusCode());
       }
       return answer.body();
     } catch (IOException | GeneralSecurityException e) {

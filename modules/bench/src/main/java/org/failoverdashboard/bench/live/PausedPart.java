@@ -13,7 +13,9 @@ import org.failoverdashboard.bench.browsers.PushMessage;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
-/** Some browsers stop to read for a while, among a thousand that go on. */
+/**
+ * Measures push delivery while some browsers stop reading.
+ */
 final class PausedPart {
   private static final int PAUSED = 20;
   private static final double P99_MS = 40;

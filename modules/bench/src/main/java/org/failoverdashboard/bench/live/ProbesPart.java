@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.embedded.Program;
 
-/** What probing every node costs, and how many probes a second it comes to at most. */
+/**
+ * Measures the resource cost and maximum rate of probes.
+ */
 final class ProbesPart {
   private static final int USUAL_MS = 1_000;
   private static final List<Integer> INTERVALS_MS = List.of(500, 333, 250, 200);

@@ -24,8 +24,7 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * The real program in Liberty, in one instance or two, that watches many nodes; and the servers
- * behind them.
+ * Runs one or two Failover Dashboard instances and the servers that they monitor in a load benchmark.
  */
 final class ProgramUnderLoad implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
@@ -130,7 +129,7 @@ final class ProgramUnderLoad implements AutoCloseable {
               "/api/v1/inventory/import?dry_run=false",
               JSON.writeValueAsString(InventoryDocument.of(servers, nodes, probeIntervalMs)));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a document that is no JSON", e);
+      throw new IllegalStateException("The document is not valid JSON", e);
     }
   }
 

@@ -6,7 +6,9 @@ import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
-/** The parts push and many: how fast changes reach browsers, and what that costs. */
+/**
+ * Measures the latency and resource cost of pushing changes to browsers.
+ */
 final class PushPart {
   private static final double P99_MS = 40;
 

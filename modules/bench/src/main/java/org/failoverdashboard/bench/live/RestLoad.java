@@ -16,10 +16,8 @@ import org.failoverdashboard.bench.browsers.BrowserSession;
 import org.failoverdashboard.launcher.Environment;
 
 /**
- * Asks the REST interface at an even pace, and takes the time of every answer.
- *
- * <p>Each connection has a thread of the operating system that waits for its answer itself: whoever
- * hands an answer on to another thread waits for a core once more, which is not the program's time.
+ * Sends REST requests at a constant rate and measures their latency.
+ * <p>Each connection blocks on its own platform thread, because a handoff between threads would add scheduling delay to the measurement.
  */
 final class RestLoad {
   private static final int CONNECTIONS = 64;

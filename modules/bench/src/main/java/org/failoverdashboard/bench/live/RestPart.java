@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.bench.Histogram;
 
-/** How fast regions are answered, all of them and one. */
+/**
+ * Measures the latency of the REST endpoints for regions.
+ */
 final class RestPart {
   private static final double ALL_P95_MS = 20;
   private static final double ONE_P95_MS = 5;

@@ -29,9 +29,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * {@code ./failover bench start}: how soon the command {@code start} says that the program is
- * ready, and what that takes of the machine while it watches ten clusters of three real servers by
- * the default policy.
+ * Measures startup time and resource usage with ten three-node clusters, for {@code ./failover bench start}.
  */
 public final class StartBench {
   private static final String PART = "start";
@@ -64,7 +62,7 @@ public final class StartBench {
     Arguments parsed = Arguments.parse(arguments, Set.of("release", "settle", "seconds"));
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
-          "It is ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
+          "Usage: ./failover bench start [--release DIR] [--settle SECONDS] [--seconds N].");
     }
     String release = parsed.option("release", "");
     Path command =
@@ -97,7 +95,7 @@ public final class StartBench {
     figures.ask(PART, "ready after another start", again.seconds(), "s", READY_SECONDS);
     awaitHealthy();
     Vitals vitals = new Vitals(again.liberty(), environment.time());
-    console.step("Letting it settle", () -> environment.pause(settle));
+    console.step("Warming up", () -> environment.pause(settle));
     Vitals.Moment before = vitals.now();
     console.step("Measuring", () -> environment.pause(length));
     figures.ask(PART, "memory, resident", vitals.residentMb(), "MB", RESIDENT_MB);
@@ -125,7 +123,7 @@ public final class StartBench {
     void stop() {
       launcher.signal(Signal.TERM);
       if (!launcher.awaitExit(LIMIT)) {
-        throw new LauncherException("The program does not end:\n" + launcher.logTail());
+        throw new LauncherException("Failover Dashboard did not stop:\n" + launcher.logTail());
       }
     }
   }
@@ -150,7 +148,7 @@ public final class StartBench {
     }
     await("its start", () -> launcher.logTail().contains("is ready") || !launcher.isAlive());
     if (!launcher.isAlive()) {
-      throw new LauncherException("The program does not start:\n" + launcher.logTail());
+      throw new LauncherException("Failover Dashboard did not start:\n" + launcher.logTail());
     }
     return new Started(launcher, (environment.time().nanoTime() - begun) / 1e9);
   }
@@ -173,7 +171,7 @@ public final class StartBench {
 
   private void await(String what, BooleanSupplier happened) {
     if (!environment.await(LIMIT, POLL, happened)) {
-      throw new LauncherException("Waited " + LIMIT.toMinutes() + " minutes for " + what + ".");
+      throw new LauncherException("Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }
   }
 }

@@ -14,9 +14,7 @@ import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
 /**
- * Two instances at one Redis, and a browser at each: what the first has seen reaches the browser of
- * the second. Both instances watch every node themselves, so it is what the first is said to see
- * that is timed.
+ * Measures how fast a change seen by one instance reaches a browser on another through Redis. Both instances monitor every node, so it times the peer view.
  */
 final class TwoPart {
   private static final double P99_MS = 60;

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** What a process takes of the machine, as Linux tells it (proc_pid_stat(5)). */
+/**
+ * Reads the CPU and memory usage of a process on Linux (proc_pid_stat(5)).
+ */
 record Vitals(long pid, Time time) {
   /** The kernel counts in hundredths of a second for all who ask. */
   private static final double TICKS_PER_SECOND = 100;
@@ -82,7 +84,7 @@ record Vitals(long pid, Time time) {
     try {
       return Files.readString(Path.of("/proc", Long.toString(pid), file));
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot see what the program takes", e);
+      throw new UncheckedIOException("Cannot read the resource usage of the process", e);
     }
   }
 }

@@ -4,8 +4,7 @@ import java.util.List;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * What answers behind the addresses of many nodes: a few servers for all of them, and for each node
- * an address of its own in 127.0.0.0/8, all of which a Linux host answers.
+ * The servers behind the nodes of a benchmark. Many nodes share a server, each with its own address in 127.0.0.0/8.
  */
 public interface NodeServers extends AutoCloseable {
   /** Of the user {@code postgres} on all of them. */

@@ -7,7 +7,9 @@ import java.util.stream.Stream;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** What {@code --servers} names: who answers the probes. */
+/**
+ * The server implementation selected by {@code --servers}.
+ */
 public enum ServerKind {
   /** Takes next to nothing of this machine, as a server on another one does. */
   STAND_IN,

@@ -4,7 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Writes what a PostgreSQL server says (PostgreSQL manual, 55.7 "Message Formats"). */
+/**
+ * Encodes PostgreSQL backend messages (PostgreSQL manual, 55.7 "Message Formats").
+ */
 final class ServerMessages {
   private static final int NULL = -1;
 

@@ -5,8 +5,7 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What a healthy primary without standbys would say of itself. Only its being read-only is changed
- * by another thread than the one that answers for it.
+ * The state of a fake primary without standbys. Only the read-only flag is changed by another thread.
  */
 final class StandIn implements NodeServers.Group {
   /** WAL of a transaction that holds one empty message, in bytes. */

@@ -13,11 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stand-in answers to a statement. A statement of the program is recognised by a part of its
- * text that no other has.
- *
- * @param tag what the server says was done (PostgreSQL manual, 55.7, CommandComplete)
- * @param columns none for a command
+ * A fake server's response to a statement, selected by a unique fragment of the SQL.
+ * @param tag the command tag (PostgreSQL manual, 55.7, CommandComplete)
+ * @param columns empty for a command
  */
 record StandInAnswer(String tag, List<Column> columns) {
   /** A column, and its value in the only row. */

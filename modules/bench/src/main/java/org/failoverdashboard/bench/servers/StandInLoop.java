@@ -13,7 +13,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 
-/** One thread that answers for all stand-ins. */
+/**
+ * The event loop that serves all fake PostgreSQL servers.
+ */
 final class StandInLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 16;
   private static final byte[] NOTHING = {};
@@ -42,7 +44,7 @@ final class StandInLoop implements AutoCloseable {
     try {
       selector = Selector.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot stand in for servers", e);
+      throw new UncheckedIOException("Cannot start the fake servers", e);
     }
   }
 
@@ -65,7 +67,7 @@ final class StandInLoop implements AutoCloseable {
         key.channel().close();
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("No longer stands in for servers", e);
+      throw new UncheckedIOException("The fake servers have stopped", e);
     }
   }
 

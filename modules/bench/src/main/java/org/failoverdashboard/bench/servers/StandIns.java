@@ -8,9 +8,7 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Servers that speak PostgreSQL's protocol and say what a healthy primary would, from one thread of
- * this JVM. A real session that is asked once a second takes about 1 ms of a core each time, which
- * in reality is another machine's.
+ * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of CPU per probe, which in production is spent on another machine.
  */
 final class StandIns implements NodeServers {
   private final List<StandIn> servers = new ArrayList<>();
@@ -30,7 +28,7 @@ final class StandIns implements NodeServers {
     try {
       loop.start(servers);
     } catch (IOException e) {
-      throw new UncheckedIOException("Cannot stand in for servers", e);
+      throw new UncheckedIOException("Cannot start the fake servers", e);
     }
   }
 

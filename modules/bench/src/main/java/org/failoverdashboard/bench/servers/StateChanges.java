@@ -5,8 +5,7 @@ import java.util.List;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Once a second one server changes between taking writes and not. Each of its nodes shows that at
- * its next probe: so the changes are spread over the second as the probes are.
+ * Toggles one server between writable and read-only every second. Each of its nodes shows the change at its next probe.
  */
 public final class StateChanges implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);

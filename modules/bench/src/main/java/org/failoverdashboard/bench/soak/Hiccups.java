@@ -11,8 +11,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What stops the program for moments: it is frozen, as by a starved host, or made to collect all of
- * its garbage. It is used by one thread.
+ * Stalls an instance by suspending its process or forcing a full garbage collection. Not thread-safe.
  */
 final class Hiccups {
   private static final Duration CALM_AT_LEAST = Duration.ofSeconds(2);
@@ -86,7 +85,7 @@ final class Hiccups {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       if (!order.waitFor(60, TimeUnit.SECONDS) || order.exitValue() != 0) {
-        throw new LauncherException("jcmd could not make the program collect its garbage.");
+        throw new LauncherException("jcmd could not trigger a garbage collection.");
       }
     } catch (IOException e) {
       throw new LauncherException("Cannot run " + jcmd + ": " + e.getMessage(), e);

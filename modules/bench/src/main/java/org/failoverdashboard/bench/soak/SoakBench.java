@@ -26,9 +26,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * {@code ./failover bench soak}: nothing is wrong with any server, and everything else is as bad as
- * it gets: no core is idle, packets are late by chance, and the program itself freezes now and
- * then. There must be no failover.
+ * Checks that CPU saturation, network jitter and process pauses cause no false failover, for {@code ./failover bench soak}.
  */
 public final class SoakBench {
   private static final Duration WRITE_EVERY = Duration.ofMillis(20);
@@ -70,7 +68,7 @@ public final class SoakBench {
             environment.time());
     Ending.closes("end-soak", system::close);
     Console console = environment.console();
-    console.step("Starting the program and two clusters", () -> bringUp(system, directory));
+    console.step("Starting Failover Dashboard and two clusters", () -> bringUp(system, directory));
     SoakResult result = disturb(system, directory);
     Path file = environment.repository().resolve("target/bench/soak.json");
     ResultFile.write(file, result);

@@ -10,16 +10,14 @@ import org.failoverdashboard.lab.writers.Gap;
 import org.failoverdashboard.lab.writers.LabWriter;
 
 /**
- * What {@code bench soak} saw; durations in ms.
- *
- * @param failovers of servers that never failed
- * @param suspicions how often the program said of a cluster something else than healthy or
- *     degraded, by the kind of diagnosis
- * @param pauses how often the program was frozen
- * @param collections how often it was made to collect all its garbage
- * @param worstAnswerMs the longest that the program took to answer for its status
- * @param unanswered how often it did not answer at all
- * @param worstGapMs the longest time between two commits of any cluster's client
+ * The result of a soak test.
+ * @param failovers false failovers
+ * @param suspicions counts of diagnoses other than healthy or degraded
+ * @param pauses injected process pauses
+ * @param collections forced garbage collections
+ * @param worstAnswerMs the slowest status request
+ * @param unanswered failed status requests
+ * @param worstGapMs the longest time between two commits of a client
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 record SoakResult(

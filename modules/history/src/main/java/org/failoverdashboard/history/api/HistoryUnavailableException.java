@@ -1,8 +1,7 @@
 package org.failoverdashboard.history.api;
 
 /**
- * The control database, where history is kept, does not answer, or too many ask at once. Trying
- * again later is right.
+ * Thrown when history cannot be read because the control database is unavailable or too many queries are running. The caller can retry.
  */
 public class HistoryUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1;

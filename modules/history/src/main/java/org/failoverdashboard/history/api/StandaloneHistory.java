@@ -29,7 +29,9 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** The store without the program around it: for commands of {@code ./failover} and benchmarks. */
+/**
+ * Gives CLI commands and benchmarks access to the history store without an application server.
+ */
 public final class StandaloneHistory {
   private final EventAppender appender;
   private final EventReader reader;

@@ -16,7 +16,9 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Records as one observer does, without the rest of the program: for benchmarks. */
+/**
+ * Runs the event recording pipeline without an application server, for benchmarks.
+ */
 public final class StandaloneRecorder implements AutoCloseable {
   private static final int BOUND = 20_000;
   private static final long JOURNAL_BYTES = 64_000_000;

@@ -63,7 +63,9 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Puts history together, offers it for injection, and hands it what happens. */
+/**
+ * Produces the CDI beans of the history module and passes events to its recorders.
+ */
 @ApplicationScoped
 class HistoryBeans {
   @Resource(lookup = "jdbc/control", shareable = false)

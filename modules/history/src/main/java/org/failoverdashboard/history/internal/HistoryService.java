@@ -19,10 +19,8 @@ import org.failoverdashboard.history.internal.events.EventWriter;
 import org.failoverdashboard.history.internal.samples.SampleWriter;
 
 /**
- * Runs the writers of this observer for as long as the application runs.
- *
- * <p>They have threads of the operating system: virtual ones would stand in line behind every
- * sign-in to a node, and with a thousand of those no event would be stored for long seconds.
+ * Starts and stops the event and sample writer threads.
+ * <p>They are platform threads. Virtual threads would queue behind connection attempts to nodes, which delays events by seconds in a large fleet.
  */
 @Singleton
 @Startup

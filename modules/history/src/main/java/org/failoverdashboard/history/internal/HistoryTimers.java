@@ -29,7 +29,9 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** What history does periodically. Timers are not persistent: every observer runs its own. */
+/**
+ * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent timers.
+ */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)

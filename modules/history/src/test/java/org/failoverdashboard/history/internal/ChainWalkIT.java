@@ -60,7 +60,7 @@ class ChainWalkIT extends StoredHistory {
     assertThat(first.stream()).isEqualTo("cluster:orders");
     assertThat(first.version()).isEqualTo(1_700);
     assertThat(first.reason())
-        .contains(String.valueOf(first.event()), "its content gives the hash");
+        .contains(String.valueOf(first.event()), "its computed hash is");
   }
 
   @Test

@@ -136,7 +136,7 @@ class ReplicaIT {
       assertThat(isStandby()).isTrue();
       assertThat(place().replica()).isTrue();
       assertThat(place().behind()).isGreaterThan(OLDEST);
-      assertThat(place().why()).contains("the primary does not answer");
+      assertThat(place().why()).contains("the primary is unavailable");
     } finally {
       control.start();
     }
@@ -149,7 +149,7 @@ class ReplicaIT {
     source.check();
 
     assertThat(place().replica()).isFalse();
-    assertThat(place().why()).contains("it is no standby");
+    assertThat(place().why()).contains("it is not a standby");
   }
 
   @Test

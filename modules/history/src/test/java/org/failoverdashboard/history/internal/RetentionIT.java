@@ -373,7 +373,7 @@ class RetentionIT extends StoredHistory {
     Broken found = broken();
     assertThat(found.stream()).isEqualTo(ORDERS);
     assertThat(found.version()).isEqualTo(6);
-    assertThat(found.reason()).contains("says that they went up to version 4");
+    assertThat(found.reason()).contains("records a deletion up to version 4");
   }
 
   @Test
@@ -386,7 +386,7 @@ class RetentionIT extends StoredHistory {
         """,
         "delete from event where version <= 2");
 
-    assertThat(broken().reason()).contains("says nothing of it");
+    assertThat(broken().reason()).contains("records no deletion");
   }
 
   @Test
@@ -405,7 +405,7 @@ class RetentionIT extends StoredHistory {
     numbered("system", 4, 0);
     HistoryDatabase.execute(control.dataSource(), "select * from retire_events(100)");
 
-    assertThat(broken().reason()).contains("says nothing of it");
+    assertThat(broken().reason()).contains("records no deletion");
   }
 
   @Test

@@ -183,7 +183,7 @@ class StoredPastIT extends StoredHistory {
 
     assertThatThrownBy(() -> past.fleet(at(-1)))
         .isInstanceOf(BeyondHistoryException.class)
-        .hasMessageContaining("lies before what is remembered, which begins at " + at(0));
+        .hasMessageContaining("is before the stored history, which begins at " + at(0));
     assertThatThrownBy(() -> past.cluster("orders", TIME.now().plusSeconds(60)))
         .isInstanceOf(BeyondHistoryException.class)
         .hasMessageContaining("lies in the future");

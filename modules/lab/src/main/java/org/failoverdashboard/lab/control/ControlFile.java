@@ -10,8 +10,7 @@ import java.util.Properties;
 import org.failoverdashboard.lab.LabException;
 
 /**
- * How whoever may read the lab's directory talks to the lab: {@code lab-control.properties} with
- * {@code port} and {@code token}, readable by its owner alone.
+ * Stores the port and token of the lab's control API in {@code lab-control.properties}, readable only by its owner.
  */
 public record ControlFile(int port, String token) {
   private static final String NAME = "lab-control.properties";
@@ -34,7 +33,7 @@ public record ControlFile(int port, String token) {
   static ControlFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
-      throw new LabException("No lab runs here (there is no " + file + "): start ./failover demo.");
+      throw new LabException("No lab is running here (there is no " + file + "): start ./failover demo.");
     }
     Properties properties = new Properties();
     properties.load(new StringReader(Files.readString(file)));

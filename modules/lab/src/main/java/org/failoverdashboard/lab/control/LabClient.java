@@ -45,7 +45,7 @@ public final class LabClient {
     try {
       return JSON.readValue(body, LabStatus.class);
     } catch (IOException e) {
-      throw new LabException("The lab answered what nobody understands: " + body, e);
+      throw new LabException("Cannot parse the lab's response: " + body, e);
     }
   }
 
@@ -86,10 +86,10 @@ public final class LabClient {
       }
       return response.body();
     } catch (IOException e) {
-      throw new LabException("The lab does not answer: is ./failover demo still running?", e);
+      throw new LabException("The lab does not respond. Check that ./failover demo is still running.", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new LabException("Interrupted while the lab worked", e);
+      throw new LabException("Interrupted while waiting for the lab", e);
     }
   }
 

@@ -10,7 +10,9 @@ import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 
-/** What the lab can be told to do. Every command answers with a sentence. */
+/**
+ * Implements the lab's control commands. Each returns a message for the user.
+ */
 final class LabCommands {
   private final Lab lab;
   private final LabSimulations simulations;
@@ -46,7 +48,7 @@ final class LabCommands {
   private String kill(Parameters parameters) {
     LabNode node = node(parameters);
     node.server().killHost();
-    return node.name() + " is dead.";
+    return node.name() + " was killed.";
   }
 
   private String stop(Parameters parameters) {
@@ -58,13 +60,13 @@ final class LabCommands {
   private String start(Parameters parameters) {
     LabNode node = node(parameters);
     if (node.server().isRunning()) {
-      return node.name() + " runs already.";
+      return node.name() + " is already running.";
     }
     if (!node.server().isInitialised()) {
       throw new LabException(node.name() + " has no data left: rejoin it instead.");
     }
     node.server().start();
-    return node.name() + " runs.";
+    return node.name() + " is running.";
   }
 
   private String pause(Parameters parameters) {
@@ -76,7 +78,7 @@ final class LabCommands {
   private String resume(Parameters parameters) {
     LabNode node = running(parameters);
     node.server().resume();
-    return node.name() + " goes on.";
+    return node.name() + " was resumed.";
   }
 
   private String rejoin(Parameters parameters) {
@@ -113,7 +115,7 @@ final class LabCommands {
       default ->
           throw new LabException("proxy must be clients, replication or both, not " + proxy + ".");
     }
-    return "The links of " + node.name() + " are changed.";
+    return "The links of " + node.name() + " were changed.";
   }
 
   private static void replicationFault(LabNode node, Optional<String> peer, LinkFault fault) {
@@ -145,7 +147,7 @@ final class LabCommands {
     LabNode node = node(parameters);
     node.clientProxy().heal();
     node.replicationProxy().heal();
-    return "The links of " + node.name() + " are sound.";
+    return "The links of " + node.name() + " were restored.";
   }
 
   private LabNode node(Parameters parameters) {
@@ -155,7 +157,7 @@ final class LabCommands {
   private LabNode running(Parameters parameters) {
     LabNode node = node(parameters);
     if (!node.server().isRunning()) {
-      throw new LabException(node.name() + " does not run.");
+      throw new LabException(node.name() + " is not running.");
     }
     return node;
   }

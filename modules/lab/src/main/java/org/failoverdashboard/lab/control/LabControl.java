@@ -24,9 +24,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells about the lab and takes commands, over HTTP on the loopback address, from those who can
- * read its file. {@code GET /status}, {@code GET /addresses} and {@code POST
- * /<command>?cluster=..&node=..}; see {@link LabCommands}.
+ * Serves the lab's token-protected control API on the loopback address: {@code GET /status}, {@code GET /addresses} and {@code POST /<command>?cluster=..&node=..}. See {@link LabCommands}.
  */
 public final class LabControl implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
@@ -70,7 +68,7 @@ public final class LabControl implements AutoCloseable {
       control.file.write(directory);
       return control;
     } catch (IOException e) {
-      throw new UncheckedIOException("The lab's control does not open", e);
+      throw new UncheckedIOException("Cannot start the lab's control API", e);
     }
   }
 
@@ -119,7 +117,7 @@ public final class LabControl implements AutoCloseable {
       return commands
           .run(name, parameters(exchange.getRequestURI().getRawQuery()))
           .map(done -> new Answer(200, Map.of("done", done)))
-          .orElseGet(() -> Answer.error(404, "The lab knows no command " + name + "."));
+          .orElseGet(() -> Answer.error(404, "Unknown lab command " + name + "."));
     } catch (LabException | EmbeddedServerException e) {
       return Answer.error(409, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {

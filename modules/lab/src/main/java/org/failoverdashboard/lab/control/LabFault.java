@@ -4,7 +4,9 @@ import java.time.Duration;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.network.LinkFault;
 
-/** What the lab simulates, by the word of the program's simulations. */
+/**
+ * The fault types that Failover Dashboard can ask the lab to inject.
+ */
 enum LabFault {
   /** WAL arrives late. */
   LAG,

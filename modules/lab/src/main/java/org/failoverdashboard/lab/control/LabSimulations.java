@@ -17,8 +17,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is simulated for the program that watches the lab: faults of links that end by themselves,
- * also when nobody asks for their end any more. Several may concern one link; they add up.
+ * Injects link faults on request. Each fault expires automatically, and faults on the same link are combined.
  */
 final class LabSimulations implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofHours(1);
@@ -57,14 +56,14 @@ final class LabSimulations implements AutoCloseable {
             .unstarted(() -> last(id, links, fault, lag, lasting));
     running.put(id, thread);
     thread.start();
-    return "It is simulated on " + links.size() + " links.";
+    return "The fault is active on " + links.size() + " links.";
   }
 
   /** Ends it; nothing happens when it has ended. */
   String end(String id) {
     Optional.ofNullable(running.remove(id)).ifPresent(LabSimulations::stop);
     lab.clusters().forEach(cluster -> cluster.nodes().forEach(node -> remove(node, id)));
-    return "It is not simulated any more.";
+    return "The simulation has ended.";
   }
 
   @Override

@@ -19,11 +19,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network in front of one server: passes bytes on as fast as it can, and makes its links slow,
- * silent or cut when told so.
- *
- * <p>The server is connected before the client is served, so that a dead server shows at once: as a
- * reset. What the server ends, ends for the client too.
+ * A TCP proxy for one server that can delay, throttle, stall or reset connections.
+ * <p>It connects to the server before serving the client, so a stopped server causes an immediate reset. A close by the server is passed to the client.
  */
 public final class FaultProxy implements AutoCloseable {
   private static final int CONNECT_LIMIT_MS = 10_000;

@@ -3,14 +3,13 @@ package org.failoverdashboard.lab.network;
 import java.time.Duration;
 
 /**
- * What is wrong with a link, on top of its latency.
- *
- * @param delay one way, added to the latency of the link
- * @param delayFromServer added to it for what the server sends
- * @param bytesPerSecond each way; 0 for no limit
- * @param silentToServer what is sent to the server stays underway; nothing is lost
- * @param silentFromServer what the server sends stays underway; nothing is lost
- * @param cut connections are reset, new ones too
+ * A fault injected into a network link.
+ * @param delay added to the one-way latency
+ * @param delayFromServer an additional delay for data from the server
+ * @param bytesPerSecond the limit in each direction; 0 for none
+ * @param silentToServer holds data to the server without dropping it
+ * @param silentFromServer holds data from the server without dropping it
+ * @param cut resets existing and new connections
  */
 public record LinkFault(
     Duration delay,

@@ -10,7 +10,7 @@ import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of one proxy, by the name of the peer: their latencies, and what is wrong with them.
+ * Tracks the latency and faults of a proxy's links by peer name.
  */
 final class Links {
   /** The peer that did not say its name. */

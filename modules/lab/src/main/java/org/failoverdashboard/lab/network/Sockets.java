@@ -3,7 +3,9 @@ package org.failoverdashboard.lab.network;
 import java.io.IOException;
 import java.net.Socket;
 
-/** How sockets end. */
+/**
+ * Closes and resets sockets.
+ */
 final class Sockets {
   private Sockets() {}
 

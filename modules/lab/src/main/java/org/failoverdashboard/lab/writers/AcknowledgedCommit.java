@@ -1,10 +1,8 @@
 package org.failoverdashboard.lab.writers;
 
 /**
- * A row that the database promised to keep.
- *
- * @param id of the row
- * @param nanoTime when the promise came, on the monotonic clock
- * @param node that gave it
+ * A commit that the database acknowledged.
+ * @param id the row ID
+ * @param nanoTime the monotonic time of the acknowledgement
  */
 public record AcknowledgedCommit(long id, long nanoTime, String node) {}

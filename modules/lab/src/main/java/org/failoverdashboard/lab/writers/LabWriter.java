@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that keeps a cluster busy, finds the primary by itself, and remembers what was promised
- * to it. It keeps a session at every node warm and asks all at once which one takes writes, so that
- * a silent one holds up nobody.
+ * A client that writes continuously to a cluster and records acknowledged commits. It keeps a session on every node and checks them in parallel for the primary, so an unresponsive node causes no delay.
  */
 public final class LabWriter implements AutoCloseable {
   private static final Duration ASK_AGAIN = Duration.ofMillis(10);
@@ -142,7 +140,7 @@ public final class LabWriter implements AutoCloseable {
     try {
       return found.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("nobody fails it", e);
+      throw new IllegalStateException("unexpected failure", e);
     }
   }
 

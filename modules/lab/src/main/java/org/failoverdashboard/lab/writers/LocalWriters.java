@@ -10,9 +10,7 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * A client on every node's own host, which no network fault reaches. Each tries to write all the
- * time, whatever its node is, and remembers what was acknowledged to it: if two nodes of a cluster
- * ever accept writes at once, this shows it.
+ * Detects split brain by continuously writing to every node, bypassing the fault proxies, and recording the acknowledged commits.
  */
 public final class LocalWriters implements AutoCloseable {
   /** A dead node refuses at once; asking it much oftener would only take the machine's cores. */

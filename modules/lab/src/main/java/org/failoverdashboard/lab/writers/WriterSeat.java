@@ -7,7 +7,9 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** A writer's place at one node: keeps its session warm and opens a new one when it broke. */
+/**
+ * Keeps a writer's session to one node open and reconnects after a failure.
+ */
 final class WriterSeat {
   private final String node;
   private final HostPort address;

@@ -5,8 +5,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that people and keys did or tried, newest first. Every method fails with {@link
- * HistoryUnavailableException} when the control database does not answer.
+ * Searches the audit log of actions by users and API keys, newest first. Every method throws {@link HistoryUnavailableException} if the control database is unavailable.
  */
 public interface Audit {
   /** Takes events one by one as they are read. */

@@ -5,10 +5,9 @@ import java.time.temporal.ChronoUnit;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
- * The last event of a page of the audit: the next page begins after it.
- *
- * @param at in microseconds
- * @param position its place among all events
+ * A pagination cursor that identifies the last event of an audit page.
+ * @param at the event time, with microsecond precision
+ * @param position the global event position
  */
 public record AuditCursor(Instant at, long position) {
   public static AuditCursor of(RecordedEvent event) {

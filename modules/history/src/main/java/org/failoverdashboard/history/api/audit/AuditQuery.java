@@ -8,15 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is looked for in the audit: all that is given must hold.
- *
- * @param actor the name of a person or a key; null for anybody
- * @param object what it was about: {@code cluster:orders}, {@code orders}, {@code
- *     orders/orders-us-east-1}; null for anything
- * @param from only from this moment on; null from the first event
- * @param to only before this moment; null up to the newest event
- * @param clusters only what happened to these; null for all that was done
- * @param words each must stand in the event, or begin a word of it; lower case, letters and digits
+ * Search criteria for the audit log. All non-null criteria must match.
+ * @param actor the name of a user or an API key
+ * @param object the affected object, such as {@code cluster:orders}, {@code orders} or {@code orders/orders-us-east-1}
+ * @param from inclusive
+ * @param to exclusive
+ * @param words lower-case alphanumeric word prefixes that must all occur in the event
  */
 public record AuditQuery(
     @Nullable String actor,

@@ -6,12 +6,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one observer saw of one node over a time, in no more points than were asked for.
- *
- * @param observer whose samples they are; null when nobody ever sampled the node
- * @param level the coarsest of the samples it was made from
- * @param stepMs how much time a point stands for, in ms
- * @param points in the order of time; none where nothing was sampled
+ * A downsampled time series of one node's metrics.
+ * @param observer the instance that took the samples; null if the node was never sampled
+ * @param level the coarsest resolution used
+ * @param stepMs the interval that one point covers
+ * @param points in chronological order; intervals without samples are omitted
  */
 public record Chart(
     NodeId node,

@@ -5,10 +5,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened to a cluster and explains what its charts show.
- *
- * @param text a sentence: what happened, to which node, by whom
- * @param incident the one that it belongs to; null when it belongs to none
+ * A chart annotation for a cluster event, such as a failover or a restart.
+ * @param incident the related incident, if any
  */
 public record Mark(Instant at, Kind kind, String text, @Nullable UUID incident) {
   /** What people look for in a chart. */

@@ -6,15 +6,14 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The numbers of one node at one instant, as one observer saw them.
- *
- * @param at by the observer's wall clock, in microseconds: PostgreSQL keeps no finer
- * @param available whether it answered and could be used
- * @param lagBytes WAL of the primary that it had not replayed; null when unknown
- * @param lagMs how long ago the primary stood where it had replayed to, in ms; null when unknown
- * @param latencyMs the round trip of a probe, in ms; null when it did not answer
- * @param walRate bytes of WAL a second since the sample before; null when unknown
- * @param commitMs how long the last small write took to commit, in ms; null but for a primary
+ * The metrics of one node at one time, as measured by one instance. Unknown values are null.
+ * @param at wall-clock time, truncated to PostgreSQL's microsecond precision
+ * @param available whether the node responded and was usable
+ * @param lagBytes replay lag in bytes
+ * @param lagMs replay lag in time
+ * @param latencyMs probe round-trip time
+ * @param walRate WAL bytes per second since the previous sample
+ * @param commitMs commit latency of the last write probe; only for a primary
  */
 public record Sample(
     NodeId node,

@@ -1,6 +1,8 @@
 package org.failoverdashboard.history.api.charts;
 
-/** How the recording of samples goes, for health, metrics and the page. */
+/**
+ * Reports how many samples are waiting to be stored or were dropped.
+ */
 public interface SampleBacklog {
   Status status();
 

@@ -3,7 +3,9 @@ package org.failoverdashboard.history.api.charts;
 import java.time.Duration;
 import java.util.List;
 
-/** How finely samples are kept: as they were taken, or added up over a minute or an hour. */
+/**
+ * The resolution of stored samples: raw, per minute or per hour.
+ */
 public enum SampleLevel {
   RAW("sample", Duration.ofSeconds(1)),
   MINUTE("sample_minute", Duration.ofMinutes(1)),

@@ -5,11 +5,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where every stream of the store ended at a position, in one short line to write down.
- *
- * @param position the newest event's place among all events; 0 for an empty store
- * @param digest SHA-256 over the name, last version and last hash of every stream, in lower-case
- *     hexadecimal digits
+ * A checkpoint of all hash chains at one position of the event store.
+ * @param position the position of the newest event; 0 for an empty store
+ * @param digest SHA-256 over the name, last version and last hash of every stream, in lower-case hexadecimal
  */
 public record ChainEnds(long position, String digest) {
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");

@@ -4,17 +4,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of looking at every event of the store.
- *
- * @param events how many were looked at
- * @param streams how many streams they belong to
- * @param ends where every stream ended: keep it elsewhere, and a later check notices what this one
- *     cannot, that the newest events of a stream are gone or that a whole stream was written anew
- * @param retired how many events retention had let go before those
- * @param unknownEnds of how many streams it is not known where they ended, as retention let go of
- *     what they ended with then: the ends are not to be compared
- * @param brokenStreams how many streams hold an event that does not fit
- * @param first the broken event that was recorded first; null when every chain holds
+ * The result of verifying the hash chains of the event store.
+ * @param ends a checkpoint to store externally, with which a later check can detect a truncated or completely rewritten stream
+ * @param retired the number of events deleted by retention
+ * @param unknownEnds the number of streams whose end at the checkpoint was deleted by retention; checkpoints are comparable only if this is 0
+ * @param first the earliest invalid event; null if all chains are intact
  */
 public record ChainReport(
     long events,

@@ -3,8 +3,7 @@ package org.failoverdashboard.history.api.events;
 import java.time.Duration;
 
 /**
- * Whether what happened is recorded where no crash takes it: in the store, or forced to the journal
- * on disk. Whoever answers for something asks this first.
+ * Waits until events are durable, either in the event store or flushed to the disk journal. Callers check this before they confirm a change.
  */
 public interface Durability {
   /** How many events could not be kept since the start. */

@@ -1,6 +1,8 @@
 package org.failoverdashboard.history.api.events;
 
-/** How recording goes, for health, metrics and the page. */
+/**
+ * Reports how many events are waiting to be stored or were dropped.
+ */
 public interface EventBacklog {
   Status status();
 

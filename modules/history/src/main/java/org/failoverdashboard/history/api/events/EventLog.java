@@ -6,7 +6,9 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/** The append-only record of everything that happened. */
+/**
+ * Reads the append-only event log.
+ */
 public interface EventLog {
   int MAX_PAGE = 500;
 

@@ -3,11 +3,9 @@ package org.failoverdashboard.history.api.events;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * An event and its place in the store. Also fired as a CDI event when it first becomes known here,
- * whichever observer recorded it; listeners return at once.
- *
- * @param position its place among all events; only grows; {@link #WAITING} until it is written
- * @param version its place in its stream, from 1; {@link #WAITING} until it is written
+ * An event with its position in the event store. It is also fired as a CDI event when this instance first sees it, regardless of which instance recorded it. Listeners must not block.
+ * @param position the increasing global position; {@link #WAITING} until stored
+ * @param version the position in its stream, from 1; {@link #WAITING} until stored
  */
 public record RecordedEvent(long position, long version, DomainEvent event) {
   /** Stands for a place that is not given yet: the event waits for the control database. */

@@ -4,8 +4,7 @@ import java.util.Set;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
 /**
- * Events for those who must miss none. How far a subscriber has come stands in the control
- * database, so it goes on there after any end of this program, at whichever observer.
+ * Delivers events at least once to durable subscribers. Each subscriber's position is stored in the control database, so any instance can resume delivery after a restart.
  */
 public interface Subscriptions {
   /** Takes one event after the other. */

@@ -1,6 +1,8 @@
 package org.failoverdashboard.history.api.events;
 
-/** Nothing was ever recorded under that name, or nothing that may be seen. */
+/**
+ * Thrown when an event stream does not exist or is not visible to the caller.
+ */
 public class UnknownStreamException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

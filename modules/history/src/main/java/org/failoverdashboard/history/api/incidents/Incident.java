@@ -9,25 +9,18 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incident: from the first suspicion, or an order, until every standby streams again.
- *
- * @param kind what brought it about
- * @param startedAt when the primary stopped being usable, or the switchover began
- * @param endedAt null while it runs
- * @param oldPrimary the node's name; null when there was none
- * @param newPrimary the node's name; null before a promotion
- * @param rtoMs how long nobody could write, in ms: from the first suspicion, or from the moment in
- *     which a switchover took the writers away, to the first acknowledged write; null before it
- * @param rpoBytes how many bytes of WAL the promoted standby may have lost; null before a
- *     promotion, and where nobody knows: none are known to be missing, and some may be
- * @param phases in the order in which they happened
- * @param lossExcluded whether it was proved that nothing acknowledged was lost; null before a
- *     promotion, and where nobody lived to tell it
- * @param actsAt when the program fails over by itself though it is blocked now; null where it does
- *     not
- * @param holder who has taken it upon them; null while nobody has
- * @param region the code of the region where the lost primary stood; null where that was not
- *     recorded
+ * An incident, from the first suspected failure or operator request until every standby streams again.
+ * @param startedAt when the primary became unusable or the switchover began
+ * @param endedAt null while open
+ * @param oldPrimary null if there was no primary
+ * @param newPrimary null before a promotion
+ * @param rtoMs write downtime, from the first suspicion or the blocking of writes to the first acknowledged write; null until then
+ * @param rpoBytes WAL bytes that may have been lost; null before a promotion or if unknown
+ * @param phases in chronological order
+ * @param lossExcluded whether it was proved that no acknowledged commit was lost; null before a promotion or if not recorded
+ * @param actsAt when a blocked failover will start automatically, if it will
+ * @param holder the assignee, if any
+ * @param region the region of the failed primary, if recorded
  */
 public record Incident(
     UUID id,

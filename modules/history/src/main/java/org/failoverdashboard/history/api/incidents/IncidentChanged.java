@@ -1,4 +1,6 @@
 package org.failoverdashboard.history.api.incidents;
 
-/** Fired as a CDI event when an incident began or reached a phase. Observers return at once. */
+/**
+ * The CDI event fired when an incident begins or reaches a phase. Listeners must not block.
+ */
 public record IncidentChanged(Incident incident) {}

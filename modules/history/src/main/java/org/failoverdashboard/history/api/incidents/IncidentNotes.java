@@ -6,9 +6,7 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people add to an incident, each as an event. Every method fails with {@link
- * UnknownIncidentException} when there is no such incident, and with {@link
- * HistoryUnavailableException} when nobody can tell.
+ * Records notes, acknowledgements and follow-ups of incidents as events. Every method throws {@link UnknownIncidentException} for an unknown incident, and {@link HistoryUnavailableException} if the incident cannot be looked up.
  */
 public interface IncidentNotes {
   /**

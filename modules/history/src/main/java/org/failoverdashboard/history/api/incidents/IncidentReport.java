@@ -11,15 +11,13 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is remembered of one incident.
- *
- * @param from where the timeline begins, shortly before the incident
- * @param to where it ends, shortly after it; now while it runs
- * @param timeline what happened in the incident, and meanwhile to its cluster, oldest first
- * @param complete false when more happened meanwhile than a report holds
- * @param decisions by a rule, oldest first
- * @param deeds what people and keys did, oldest first
- * @param lag of every node of the cluster over the timeline; empty when the cluster is gone
+ * The full report of one incident. Event lists are in chronological order.
+ * @param from shortly before the incident
+ * @param to shortly after the incident, or now while it is open
+ * @param timeline the events of the incident and concurrent events of its cluster
+ * @param complete false if the timeline was truncated
+ * @param deeds actions by users and API keys
+ * @param lag the lag of each node; empty if the cluster was deleted
  */
 public record IncidentReport(
     Incident incident,

@@ -4,7 +4,9 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
-/** Reports of incidents, made from the store whenever somebody asks. */
+/**
+ * Builds incident reports on demand from the event store.
+ */
 public interface IncidentReports {
   /**
    * @return empty when there is no such incident

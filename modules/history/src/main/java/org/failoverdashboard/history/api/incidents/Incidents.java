@@ -8,7 +8,9 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.jspecify.annotations.Nullable;
 
-/** The incidents, newest first. */
+/**
+ * Queries incidents, newest first.
+ */
 public interface Incidents {
   /** Those that have not ended, answered from memory. */
   List<Incident> running();

@@ -4,7 +4,9 @@ import java.time.Instant;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/** How well clusters did, counted whenever somebody asks. */
+/**
+ * Computes reliability statistics of clusters on demand.
+ */
 public interface Reliabilities {
   /**
    * @param from before {@code to}

@@ -7,10 +7,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How well clusters did over a time span, from their incidents.
- *
- * @param complete false when there were more incidents than are looked at
- * @param clusters by name
+ * Availability and recovery statistics of clusters over a time range.
+ * @param complete false if the range had too many incidents to include all
+ * @param clusters sorted by name
  */
 public record Reliability(Instant from, Instant to, boolean complete, List<OfCluster> clusters) {
 

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** From which server charts, reports and the audit are read, where a read replica is configured. */
+/**
+ * Reports whether history queries use the control database's primary or its read replica.
+ */
 public interface ReportSource {
 
   /**

@@ -2,7 +2,9 @@ package org.failoverdashboard.history.api.incidents;
 
 import java.util.UUID;
 
-/** No incident of that id was ever recorded. */
+/**
+ * Thrown when no incident has the requested ID.
+ */
 public class UnknownIncidentException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,7 +1,7 @@
 package org.failoverdashboard.history.api.past;
 
 /**
- * A moment was asked for of which nothing can be known: before history begins, or in the future.
+ * Thrown when the requested time is in the future or before the stored history.
  */
 public class BeyondHistoryException extends RuntimeException {
   private static final long serialVersionUID = 1;

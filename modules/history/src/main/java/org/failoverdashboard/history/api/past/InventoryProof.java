@@ -3,12 +3,10 @@ package org.failoverdashboard.history.api.past;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the inventory is what its events say. Both texts are canonical JSON of every region and
- * cluster by stream: equal states are equal bytes.
- *
- * @param told what replaying all events gives
- * @param stored what stands in the tables
- * @param first the first difference; null when there is none
+ * The result of comparing the inventory tables with a replay of the inventory events. Both states are canonical JSON, so equal states have equal text.
+ * @param told the replayed state
+ * @param stored the state in the tables
+ * @param first the first difference, if any
  */
 public record InventoryProof(String told, String stored, @Nullable Difference first) {
 

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
-/** What was seen at moments of the past, from events and samples. */
+/**
+ * Reconstructs the state at a past time from events and samples.
+ */
 public interface Past {
   /** At most so much can be played at once. */
   Duration LONGEST_PLAYBACK = Duration.ofDays(1);

@@ -6,16 +6,14 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as an observer saw it at a moment of the past.
- *
- * @param observer whose view it is
- * @param changedAt when the view became what it is
- * @param watched false when nothing shows that the observer was still watching at that moment: the
- *     view is the last it had
- * @param primary the name of the primary that was published; null when none was
- * @param evidence a sentence that says what was seen, as of the last change
- * @param tags short words to filter by, sorted; none where the view is from before there were any
- * @param since when the diagnosis became what it is
+ * The state of a cluster at a past time, as seen by one instance.
+ * @param observer the instance
+ * @param changedAt when the view last changed
+ * @param watched false if the instance may have stopped monitoring by then; the view is then its last one
+ * @param primary the published primary, if any
+ * @param evidence the reason for the diagnosis at the last change
+ * @param tags sorted; empty for views recorded before tags existed
+ * @param since when the diagnosis last changed
  */
 public record PastCluster(
     String id,

@@ -7,12 +7,11 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Region;
 
 /**
- * Everything that is shown, as it was at a moment of the past.
- *
- * @param clusters by name
- * @param regions by code
- * @param incidents the newest first, each as far as it had come
- * @param events the newest first
+ * The state of all clusters and regions at a past time.
+ * @param clusters sorted by name
+ * @param regions sorted by code
+ * @param incidents newest first, each in its state at that time
+ * @param events newest first
  */
 public record PastFleet(
     Instant at,

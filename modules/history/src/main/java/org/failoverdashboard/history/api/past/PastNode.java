@@ -5,15 +5,13 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node as an observer saw it at a moment of the past.
- *
- * @param region code of the region it stood in
- * @param role {@code primary}, {@code standby}, or {@code unknown} when it had never answered
- * @param detail a sentence that says why it was in this state, as of the last change
- * @param timeline null when it did not answer
- * @param syncState as its primary said; null on a primary or when nothing streamed
- * @param since when it came into this state
- * @param numbers by the nearest sample before the moment; null where there is none
+ * The state of a node at a past time, as seen by one instance.
+ * @param role {@code primary}, {@code standby}, or {@code unknown} if it had never responded
+ * @param detail the reason for the state at the last change
+ * @param timeline null if it did not respond
+ * @param syncState as reported by its primary; null unless it was streaming
+ * @param since when it entered this state
+ * @param numbers from the nearest earlier sample, if any
  */
 public record PastNode(
     String id,

@@ -5,12 +5,10 @@ import java.util.List;
 import org.failoverdashboard.history.api.charts.Chart;
 
 /**
- * How a cluster looked over a time, to be played.
- *
- * @param frames each holds until the next one; the first is what stood at {@code from}, if anything
- *     did
- * @param complete false when there were more changes than are told
- * @param charts the numbers of each node meanwhile
+ * A sequence of past states of a cluster, for playback in the web console.
+ * @param frames each is valid until the next; the first is the state at {@code from}, if known
+ * @param complete false if the frames were truncated
+ * @param charts the metrics of each node
  */
 public record Playback(
     Instant from, Instant to, List<PastCluster> frames, boolean complete, List<Chart> charts) {

@@ -6,14 +6,12 @@ import org.failoverdashboard.core.api.Decision;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /**
- * What would have been decided under another policy.
- *
- * @param considered how many recorded moments were looked at
- * @param beyond how many of them lie behind a moment at which only one of the two would have acted,
- *     or on another node: what was seen then is not what would have been seen
- * @param unreadable how many were written by a version that knew something else
- * @param complete false when more was recorded in that time than is looked at
- * @param steps the moments at which one of both decisions became another, oldest first
+ * The result of replaying recorded decisions under another policy.
+ * @param considered the number of snapshots read
+ * @param beyond snapshots skipped because the two policies had already led to different actions
+ * @param unreadable snapshots in an incompatible format
+ * @param complete false if the range had too many snapshots to read all
+ * @param steps the points at which either decision changed, oldest first
  */
 public record Redecision(
     Instant from,

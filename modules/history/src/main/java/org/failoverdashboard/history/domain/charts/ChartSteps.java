@@ -12,7 +12,9 @@ import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.jspecify.annotations.Nullable;
 
-/** Puts samples, and sums of them, into steps of equal length; each that got any is a point. */
+/**
+ * Aggregates samples and rollups into time buckets of equal length. Each non-empty bucket becomes a chart point.
+ */
 public final class ChartSteps {
   private final Instant from;
   private final long stepMs;

@@ -9,8 +9,7 @@ import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.Charts.Late;
 
 /**
- * Since when a node replays too late: since the last minute in which it never did. One that is late
- * and in time by turns is late all the while.
+ * Finds when a standby began to lag: after the last minute that stayed entirely within the limit. Intermittent lag therefore counts as continuous.
  */
 public final class Lateness {
   /** What is looked through first: most lag is younger. */

@@ -7,9 +7,7 @@ import java.util.Map;
 import org.failoverdashboard.history.api.charts.SampleLevel;
 
 /**
- * Which level of samples answers a question, and how long each is kept.
- *
- * @param kept for how long rows of a level are kept
+ * Defines the retention period of each sample resolution and selects the resolution for a query.
  */
 public record Levels(Map<SampleLevel, Duration> kept) {
   /** Raw samples for a week, minutes for three months, hours for two years. */

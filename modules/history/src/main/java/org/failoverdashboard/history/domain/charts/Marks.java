@@ -18,7 +18,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/** What is marked in charts, from a cluster's events: each incident and each restart once. */
+/**
+ * Derives chart annotations from a cluster's events, with one per incident or restart.
+ */
 public final class Marks {
   private static final String SUSPECTED = "incident.suspected";
   private static final String ORDERED = "incident.ordered";

@@ -6,12 +6,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * How far a replica is behind its primary in time, from positions in the WAL: what it shows is at
- * least as new as the newest moment at which the primary stood no further than it has replayed.
- *
- * <p>So a primary to which nobody writes makes no replica old, unlike {@code
- * pg_last_xact_replay_timestamp()}; and while the primary cannot be asked, the replica grows old,
- * as nobody knows what it misses.
+ * Estimates a replica's lag in time by comparing its replay position with earlier WAL positions of the primary.
+ * <p>Unlike with {@code pg_last_xact_replay_timestamp()}, an idle primary causes no apparent lag. The estimate grows while the primary is unreachable, because the replica may be missing changes.
  */
 public final class Staleness {
   private record Seen(long nanos, long position) {}

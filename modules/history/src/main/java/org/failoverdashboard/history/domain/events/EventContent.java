@@ -11,12 +11,11 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an event says, in the form in which the store keeps it.
- *
- * @param schemaVersion which shape the payload of this type has, from 1
- * @param at in microseconds: PostgreSQL keeps no finer
- * @param cause the event that led to this one; null when unknown
- * @param correlation the request, order or incident it belongs to; null when it stands alone
+ * An event in its storage format.
+ * @param schemaVersion the payload version for this type, from 1
+ * @param at truncated to PostgreSQL's microsecond precision
+ * @param cause the event that caused this one, if known
+ * @param correlation the related request, operation or incident, if any
  * @param payload a JSON object
  */
 public record EventContent(

@@ -8,11 +8,8 @@ import java.util.stream.Stream;
 import org.failoverdashboard.history.domain.past.ViewEvents;
 
 /**
- * Which shape the payload of each type of event has, and how what was written in an older one is
- * read.
- *
- * <p>Stored events are never changed: whoever changes the shape of a payload adds an upcaster here,
- * which makes of the last shape the new one, and a sample of the new one to those of the tests.
+ * Tracks the payload version of each event type and converts older payloads to the current version.
+ * <p>Stored events are immutable. To change a payload, add an upcaster here and a sample of the new version to the tests.
  */
 public final class EventSchemas {
   public static final EventSchemas KNOWN =

@@ -13,8 +13,7 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes tampering show: each event's hash covers its content and the hash before it in its stream,
- * so nothing can be changed, left out or put in without breaking every hash after it.
+ * Computes and verifies the hash chain that makes event streams tamper-evident. Each hash covers the event and the previous hash in its stream, so a change, deletion or insertion invalidates all later hashes.
  */
 public final class HashChain {
   /** Before the first event of a stream. */

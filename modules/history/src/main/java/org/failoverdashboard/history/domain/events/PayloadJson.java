@@ -12,7 +12,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.util.Map;
 
-/** Payloads as JSON. */
+/**
+ * Converts event payloads to and from JSON.
+ */
 public final class PayloadJson {
   private static final TypeReference<Map<String, Object>> OBJECT = new TypeReference<>() {};
 

@@ -11,13 +11,10 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * What retention let go of one stream: its first events, up to where its chain begins now.
- *
- * <p>It is told by an event in a stream of which nothing ever goes, so that where a chain begins is
- * as hard to change as what is in it.
- *
- * @param end the last event that is gone
- * @param events how many went this time
+ * Describes the oldest events of a stream that retention deleted.
+ * <p>The deletion is recorded in a stream that never expires, so the new start of the hash chain is also tamper-evident.
+ * @param end the last deleted event
+ * @param events the number deleted in this run
  */
 public record RetiredEvents(String stream, Link end, long events) {
   /** Where it is told. */

@@ -3,11 +3,10 @@ package org.failoverdashboard.history.domain.events;
 import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
- * A row of the store.
- *
- * @param position its place among all events
- * @param version its place in its stream, from 1
- * @param hash what {@link HashChain} makes of it and its predecessor
+ * A row of the event table.
+ * @param position the global position
+ * @param version the position in its stream, from 1
+ * @param hash computed by {@link HashChain}
  */
 public record StoredEvent(long position, long version, EventContent content, String hash) {
   public RecordedEvent recorded() {

@@ -15,8 +15,7 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * The events of the newest incidents, and of older ones that have not ended; each event once. Not
- * safe for threads.
+ * Caches the events of recent and open incidents, without duplicates. Not thread-safe.
  */
 public final class IncidentTrails {
   /**

@@ -17,7 +17,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
-/** Notes and follow-ups as events: what they are made of, and what a report makes of them. */
+/**
+ * Validates incident notes and follow-ups, and converts them to and from events.
+ */
 public final class NoteEvents {
   public static final String NOTE = "incident.note_added";
   public static final String FOLLOW_UP = "incident.follow_up_added";

@@ -17,13 +17,11 @@ import org.failoverdashboard.history.api.incidents.Reliability.Spread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What incidents say of the reliability of clusters.
- *
+ * Computes reliability statistics from incidents.
  * @param from before {@code to}
  * @param to not after {@code now}
- * @param objective of a cluster of that name: the share of the time in which writes should be
- *     taken, 0 to 1
- * @param now the end of what has not ended
+ * @param objective the availability objective by cluster name, 0 to 1
+ * @param now used as the end of open incidents
  */
 public record ReliabilityProjection(
     Instant from, Instant to, ToDoubleFunction<String> objective, Instant now) {

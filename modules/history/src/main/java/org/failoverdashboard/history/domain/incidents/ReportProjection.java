@@ -16,10 +16,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the events of an incident, and what happened meanwhile, tell in a report.
- *
- * @param own of the incident, oldest first
- * @param timeline those, and what happened meanwhile to the cluster, oldest first
+ * Derives the sections of an incident report from events.
+ * @param own the incident's events, oldest first
+ * @param timeline those events and concurrent events of the cluster, oldest first
  */
 public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeline) {
   private static final String STEP_INTENDED = "failover.step_intended";

@@ -13,11 +13,8 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What its events make of a region or a cluster: all that the tables of the inventory hold of it
- * but passwords, which are in no event, and the versions of rows.
- *
- * <p>A state is a JSON object with the fields under which changes are told; that of a cluster holds
- * its term, its primary and its nodes as well. It depends on no event of another stream.
+ * Rebuilds the inventory state of a region or cluster from its events. Passwords and row versions are not included.
+ * <p>A state is a JSON object with the field names of the change events. A cluster's state also contains its term, primary and nodes. It depends on no other stream.
  */
 public final class InventoryProjection {
   /** As fine as the database keeps it. */

@@ -11,11 +11,8 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What had become of a region or a cluster by the last of its events that retention let go, so that
- * the inventory can still be made from what is left.
- *
- * @param stream whose events are gone
- * @param state as {@link InventoryProjection} has it; null when there was nothing any more
+ * A snapshot of a region or cluster at the last event deleted by retention. The inventory can be rebuilt from it and the remaining events.
+ * @param state in the format of {@link InventoryProjection}; null if the object had been deleted
  */
 public record KeptState(String stream, @Nullable Map<String, Object> state) {
   /** The type of the events that tell it, in the stream of which nothing ever goes. */

@@ -14,8 +14,7 @@ import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
 
 /**
- * What was seen at a moment, folded from the last views before it and the nearest samples; a pure
- * function.
+ * Computes cluster states at a past time from the preceding views and samples.
  */
 public final class PastProjection {
   /** Samples are taken once a second: after so long without one nobody was watching. */

@@ -10,9 +10,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The regions of an earlier moment: those of now without what was changed since; a pure function. A
- * region that was deleted since is not known any more, as the record of its end does not say where
- * it stood.
+ * Reconstructs the regions at a past time by undoing later changes. Deleted regions cannot be restored, because the deletion event has no coordinates.
  */
 public final class PastRegions {
   private static final String PREFIX = "inventory.region_";

@@ -12,11 +12,8 @@ import org.failoverdashboard.regions.api.time.Allowance;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which views are recorded: whenever the state in one is another than in the one recorded
- * last, as often as is allowed. Of what comes more often the newest waits.
- *
- * <p>Invariant: of one cluster at most one view waits, and it is the newest; so however fast
- * clusters flap, what is written and kept in memory is bounded.
+ * Rate-limits the recording of cluster view changes.
+ * <p>Only the newest view of a cluster can be pending, so writes and memory stay bounded when clusters flap.
  */
 public final class ViewChanges {
   /** A failover and its end take some twenty. */

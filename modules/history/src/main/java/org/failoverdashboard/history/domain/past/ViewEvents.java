@@ -15,8 +15,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an observer saw of a cluster, as events tell it: each holds the whole view, so that one
- * event is enough to know a moment, however long ago the one before was.
+ * Converts cluster views to and from events. Each event contains the full view, so no earlier event is needed to read it.
  */
 public final class ViewEvents {
   /** The type of the event that tells how a view changed. */

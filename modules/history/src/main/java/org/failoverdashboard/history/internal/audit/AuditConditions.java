@@ -11,7 +11,9 @@ import org.failoverdashboard.history.api.audit.AuditQuery;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of a search in the audit, each put behind those that a statement has already. */
+/**
+ * Appends the conditions of an audit search to a SQL statement.
+ */
 record AuditConditions(SqlText sql, AuditQuery query, @Nullable AuditCursor before) {
   /** As the indexes of V80 and V118 have it, word for word. */
   static final String AUDITED = "(actor_kind in ('person', 'key') or stream = 'access')";

@@ -7,11 +7,8 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The statements of a search in the audit. PostgreSQL cannot tell well how rare a word is and then
- * walks through a million events for the last few matches, or gathers a million matches to show the
- * newest. So a few of the newest events are looked through first, as many more as it takes where
- * they hold some, and the index of words and objects is asked where what is looked for is rare: for
- * words one month after another, since all that begins with a common one is gathered from each.
+ * Builds the SQL statements for audit searches.
+ * <p>PostgreSQL estimates word frequency poorly and may scan or collect a million events for one page. A search therefore scans the newest events first and uses the word and object indexes only for rare terms. The word index is queried month by month, to limit the matches of a common prefix.
  */
 final class AuditSql {
   /** So many of the newest events are looked through one by one: 2 ms, or 20 where all hold it. */

@@ -8,7 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
 
-/** A statement as it is put together, with the values of its question marks. */
+/**
+ * Builds a SQL statement together with its bind parameters.
+ */
 final class SqlText {
   private final StringBuilder sql = new StringBuilder();
   private final List<Object> parameters = new ArrayList<>();

@@ -16,9 +16,7 @@ import org.failoverdashboard.history.domain.charts.ChartSteps;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 
 /**
- * Reads one series: rows of the level that fits, after its last one those of the next finer level,
- * and so on. Each level is a statement of its own, so that PostgreSQL looks at no partition in vain
- * and the finer ones are asked for what is missing alone.
+ * Reads one time series, filling its recent end from progressively finer resolutions. Each resolution has its own statement, so that PostgreSQL can prune partitions and reads only the missing range.
  */
 public record ChartQuery(Connection connection, int series, Instant to, Duration step) {
   private static final List<String> METRICS =

@@ -31,7 +31,9 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Answers with the level of samples that fits, and with finer ones where it does not reach yet. */
+/**
+ * Reads charts from stored samples at a resolution that suits the time range.
+ */
 public final class ChartReader implements Charts {
   private static final int DAYS = 7;
 

@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections for what is only read, and may be a little old: to the read replica of the control
- * database while that is new enough, else to the primary; to a replica that is too old while the
- * primary is gone, since that is better than nothing.
+ * A data source for read-only queries that prefers the control database's read replica. It uses the primary if the replica lags too much, and the lagging replica if the primary is unavailable.
  */
 public final class ReplicaSource implements DataSource, ReportSource {
   private static final Logger LOG = System.getLogger(ReplicaSource.class.getName());

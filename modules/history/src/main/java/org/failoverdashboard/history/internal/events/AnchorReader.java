@@ -11,8 +11,7 @@ import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Reads where the chains of streams begin whose first events were let go, and whether that is what
- * was told of it.
+ * Reads the anchors at which hash chains start after retention, and checks them against the retention log.
  */
 final class AnchorReader {
   /**

@@ -22,11 +22,8 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at every event of the store, stream by stream. A stream whose first events retention let go
- * begins with the hash of the last of those.
- *
- * <p>Invariant: no more is held than a page of events, the names of the streams and where they
- * begin, however long the history is.
+ * Verifies the hash chain of every event stream. A stream shortened by retention starts at the hash of its last deleted event.
+ * <p>Memory use is limited to one page of events plus the stream names and anchors.
  */
 public final class ChainWalk {
   private static final int PAGE = 1_000;

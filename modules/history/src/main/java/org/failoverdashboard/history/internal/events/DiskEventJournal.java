@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.history.domain.events.EventContent;
 
-/** Events on disk: each append is forced there before it counts as kept. */
+/**
+ * Buffers events in a file and flushes every append to disk.
+ */
 public final class DiskEventJournal implements EventJournal, AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskEventJournal.class.getName());
 

@@ -15,14 +15,8 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Records in a file of this machine, in order, for as long as they cannot go where they belong.
- * Used by one thread; the numbers may be asked for by any.
- *
- * <p>Invariants: a record is in the file whole, with its checksum, or not at all: what a crash left
- * half-written at the end is cut off when the file is opened. The file never grows beyond its
- * bound; room comes back when everything in it was removed. Where it stands is not written down, so
- * after a crash records may be handed out again: whoever takes them must know them by their
- * content.
+ * A size-limited FIFO queue of checksummed records in a local file. One thread uses it; any thread may read its counters.
+ * <p>A partial record left by a crash is truncated on opening. Space is reclaimed when the queue becomes empty. The read position is not persisted, so consumers must handle duplicates after a crash.
  */
 @SuppressWarnings(
     "NonAtomicVolatileUpdate") // The numbers are written by the one thread that uses it.

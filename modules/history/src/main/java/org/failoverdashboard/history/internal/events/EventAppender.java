@@ -23,11 +23,8 @@ import org.failoverdashboard.regions.api.events.CurrentRequest;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Appends to the table {@code event}.
- *
- * <p>Invariants: one appender at a time, of all observers, so versions have no gap, the chain has
- * no fork and positions become visible in their order; an event whose id is there already is left
- * alone, so a batch may be appended again when nobody knows whether it was committed.
+ * Appends to the {@code event} table.
+ * <p>A lock serializes appends across all instances, so versions have no gaps, chains do not fork, and positions become visible in order. Existing event IDs are skipped, so a batch can be retried when its outcome is unknown.
  */
 public final class EventAppender {
   /** Any number that nobody else locks: "history" in ASCII. */

@@ -3,7 +3,9 @@ package org.failoverdashboard.history.internal.events;
 import java.util.List;
 import org.failoverdashboard.history.domain.events.EventContent;
 
-/** Where events wait while the control database is away. Used by one thread. */
+/**
+ * Buffers events while the control database is unavailable. Used by one thread.
+ */
 public interface EventJournal {
   /** Whether they are kept, all of them, whatever becomes of this program. */
   boolean keep(List<EventContent> events);

@@ -15,12 +15,8 @@ import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Events on their way to the store, in order: one thread at a time offers, one takes.
- *
- * <p>Invariant: at most {@code bound} events wait, those taken and not yet done among them. When it
- * is full the newest is not taken and counted, so that what is written later has no gap before its
- * end. What is only for going back in time gets no more than the first quarter of the room: there
- * is much of it just when much else happens, and a gap in it is nothing lost of what happened.
+ * A bounded queue of events waiting to be stored, with one producer at a time and one consumer.
+ * <p>The limit includes events that are being written. A full queue drops and counts new events, so the queued sequence has no gaps. View events may use only the first quarter of the capacity, because they are numerous during incidents and less important.
  */
 @OneInstance
 public final class EventQueue {

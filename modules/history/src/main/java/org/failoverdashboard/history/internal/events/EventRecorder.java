@@ -6,10 +6,8 @@ import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Takes events from whoever made them, at once: into memory, where everybody sees them, and into
- * the queue for the store. What is for going back in time only goes into the queue alone.
- *
- * <p>Invariant: both happen under one lock, so memory and store have the events in the same order.
+ * Adds new events to the in-memory history and the write queue. View events are only queued.
+ * <p>One lock covers both steps, so memory and the store have the same order.
  */
 @OneInstance
 public final class EventRecorder {

@@ -21,14 +21,9 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Appends events in a caller's transaction, and ends the incidents that nobody else will.
- *
- * <p>Those of a cluster are closed as a part of its deletion, since nobody watches it any more.
- * What was told but not stored by then is closed later, as is what versions left open that closed
- * nothing.
- *
- * <p>And where whoever had to end one is gone without a record of it, or the control database was
- * restored to a moment before its end, it ended when its cluster was seen well again.
+ * Appends events in the caller's transaction and closes abandoned incidents.
+ * <p>Deleting a cluster closes its incidents. Incidents that were not yet stored then, or that an earlier release left open, are closed later.
+ * <p>If the end of an incident was lost in a crash or a restore, the incident ends at the time when its cluster was next seen to accept writes.
  */
 @OneInstance
 public final class JdbcEventStore implements EventStore {

@@ -13,11 +13,8 @@ import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * The newest events and incidents, and older incidents that have not ended, in memory: what just
- * happened here, whether or not it is written yet, and what the store held.
- *
- * <p>Invariant: each event is here once, under its id, in the order in which it became known; what
- * was loaded at the start stands before what happened since.
+ * Caches recent events and recent or open incidents, including events that are not yet stored.
+ * <p>Each event appears once, in arrival order. Events loaded at startup precede newer ones.
  */
 public final class RecentHistory {
   public static final int EVENTS = 500;

@@ -17,8 +17,7 @@ import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Brings into memory what the store holds: at the start the newest, then whatever is appended, by
- * whichever observer. Used by one thread.
+ * Loads recent events into memory at startup, then polls for events appended by any instance. Used by one thread.
  */
 public final class StoreFollower {
   private static final int PAGE = 500;

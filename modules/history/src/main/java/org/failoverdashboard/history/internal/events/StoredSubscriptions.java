@@ -14,10 +14,8 @@ import org.failoverdashboard.regions.api.OneInstance;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Subscriptions as rows of the control database.
- *
- * <p>Invariant: the position is that of an event before which every one that was wanted is taken.
- * Positions become visible in their order, so nothing appears before it later.
+ * Stores subscription positions in the control database.
+ * <p>All matching events up to a stored position have been delivered. Positions become visible in order, so no earlier event can appear later.
  */
 @OneInstance
 public final class StoredSubscriptions implements Subscriptions {

@@ -24,7 +24,9 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what people add to incidents into events of the cluster. */
+/**
+ * Records incident notes, acknowledgements and follow-ups in the cluster's event stream.
+ */
 public final class RecordedNotes implements IncidentNotes {
   /** While a cluster fails over, its history moves on all the time. */
   private static final int ATTEMPTS = 10;

@@ -24,7 +24,9 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Counts from the incidents of the store, and from those in memory that are not written yet. */
+/**
+ * Computes reliability statistics from stored and in-memory incidents.
+ */
 @OneInstance
 public final class StoredReliabilities implements Reliabilities {
   /** Whatever began before that and has not ended is in memory. */

@@ -26,7 +26,9 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Makes reports from the store, from what waits to be written, and from samples. */
+/**
+ * Builds incident reports from stored events, pending events and samples.
+ */
 public final class StoredReports implements IncidentReports {
   /** What happened so shortly before and after belongs to the story, too. */
   private static final Duration MARGIN = Duration.ofSeconds(30);

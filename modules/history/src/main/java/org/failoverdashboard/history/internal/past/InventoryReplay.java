@@ -15,7 +15,9 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/** Makes the inventory anew from events alone, and holds it against its tables. */
+/**
+ * Rebuilds the inventory from events and compares it with the inventory tables.
+ */
 public final class InventoryReplay {
   private static final int PAGE = 1_000;
 

@@ -23,7 +23,9 @@ import org.failoverdashboard.history.domain.past.PastProjection.Series;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what samples say of nodes at a moment, in the finest level that reaches back so far. */
+/**
+ * Reads node metrics at a past time, at the finest resolution still retained.
+ */
 public final class PastNumbers {
   private static final String RAW =
       """

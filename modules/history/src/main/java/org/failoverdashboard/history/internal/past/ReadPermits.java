@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
 /**
- * Lets few at a time do what takes much memory for each: this program is there for failovers first.
+ * Limits concurrent memory-intensive history queries, so that they cannot starve a failover.
  */
 public final class ReadPermits {
   private final Semaphore free;

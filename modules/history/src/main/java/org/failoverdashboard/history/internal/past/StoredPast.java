@@ -34,7 +34,9 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Answers from recorded views, samples, and what else the store holds up to the moment. */
+/**
+ * Reconstructs past states from stored views, events and samples.
+ */
 public final class StoredPast implements Past {
   private static final int INCIDENTS = 20;
   private static final int EVENTS = 60;

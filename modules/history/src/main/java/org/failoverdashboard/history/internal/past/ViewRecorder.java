@@ -17,7 +17,9 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/** Records what this observer sees of clusters whenever that changes, to go back in time. */
+/**
+ * Records changes of this instance's cluster views for point-in-time queries.
+ */
 @OneInstance
 public final class ViewRecorder {
   private final ViewChanges changes;

@@ -31,11 +31,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets go of events that were kept long enough. What may go is decided by the database alone; every
- * observer asks it to, and one at a time is let.
- *
- * <p>Invariant: what goes, where its streams begin from then on, what it had made of the inventory,
- * and the events that tell of it are one transaction.
+ * Deletes expired events. A database function selects them and serializes the calls of all instances.
+ * <p>The deletion, the new chain anchors, the inventory snapshots and the retention events are one transaction.
  */
 @OneInstance
 public final class EventRetention {

@@ -9,7 +9,9 @@ import java.util.List;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.history.internal.events.DiskJournal;
 
-/** Samples on disk, a batch a record; not forced there: a crash may cost the last ones. */
+/**
+ * Buffers sample batches in a file. Writes are not flushed, so a crash may lose the latest samples.
+ */
 public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskSampleJournal.class.getName());
 

@@ -11,15 +11,9 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Adds samples up over minutes and hours, exactly: both are made from raw samples.
- *
- * <p>Invariant: a bucket's mark is locked before its samples are read and removed in the
- * transaction that writes its sums. Whoever writes samples locks the same mark, so either its
- * samples are in the sums or the bucket is due again. Several observers may do it at once.
- *
- * <p>Invariant: a sum gives way only to one of at least as many samples. What comes after its
- * neighbours were dropped, from the journal of an observer that was away for long, is all that is
- * left of that time, and takes nobody's sum away.
+ * Aggregates raw samples into minute and hour rollups. Several instances may run it concurrently.
+ * <p>A bucket's marker is locked before its samples are read and deleted in the same transaction. Sample writers lock the same marker, so their samples are either included or make the bucket due again.
+ * <p>A rollup is replaced only by one with at least as many samples. Late samples from a journal therefore cannot overwrite a rollup whose raw samples have expired.
  */
 public final class RollUp {
   /** Samples of a bucket may come so much later than its end, by the server's clock. */

@@ -11,8 +11,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Samples as bytes, all of the same length, as earlier releases read and write them. So what waited
- * on disk has lost how long commits took.
+ * Encodes samples in a fixed-length binary format. The format omits commit latency, to stay compatible with earlier releases.
  */
 public final class SampleCodec {
   /** A node's id, a time, four values and what is known. */

@@ -3,7 +3,9 @@ package org.failoverdashboard.history.internal.samples;
 import java.util.List;
 import org.failoverdashboard.history.api.charts.Sample;
 
-/** Where samples wait while the control database is away. Used by one thread. */
+/**
+ * Buffers samples while the control database is unavailable. Used by one thread.
+ */
 public interface SampleJournal {
   /** Whether they are kept, all of them. */
   boolean keep(List<Sample> samples);

@@ -13,8 +13,7 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Makes the partitions of samples ahead of time and drops the old ones, by functions of the
- * database, so that the application needs no right to make or drop a table.
+ * Creates and drops sample partitions through database functions, so that the application needs no DDL privileges.
  */
 public final class SamplePartitions {
   /** More than any batch reaches over, so that a wild clock makes no thousands of tables. */

@@ -12,9 +12,7 @@ import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.regions.api.OneInstance;
 
 /**
- * Samples on their way to the store, in order.
- *
- * <p>Invariant: at most {@code bound} wait. When it is full the newest are not taken, and counted.
+ * A bounded queue of samples waiting to be stored. A full queue drops and counts new samples.
  */
 @OneInstance
 public final class SampleQueue {

@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
 /**
- * Writes samples of one observer. Used by one thread.
- *
- * <p>Invariant: in the transaction that writes samples, the minutes and hours they belong to are
- * marked as due, so that none is ever left out of a sum however late it came.
+ * Writes the samples of one instance. Used by one thread.
+ * <p>The same transaction marks their minutes and hours for rollup, so late samples are also aggregated.
  */
 public final class SampleStore {
   private static final String DUE =

@@ -19,9 +19,8 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * What is done to stored samples from time to time. Every observer does it; nothing is done twice.
- *
- * <p>Invariant: nothing is dropped from an hour before the oldest open incident on.
+ * Runs partition creation, rollup and retention for samples. All instances can run it safely.
+ * <p>Samples are retained from one hour before the oldest open incident.
  */
 @OneInstance
 public final class SampleUpkeep {

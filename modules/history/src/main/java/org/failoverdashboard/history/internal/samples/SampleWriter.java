@@ -11,12 +11,8 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Carries samples from the queue to the store.
- *
- * <p>Invariant: a batch is taken only after the one before it is in the store or, while the control
- * database is away, in the journal on disk. A batch that was tried before, or comes from the
- * journal, is written around what is there. So every sample that was taken is written once, however
- * often the control database goes away.
+ * Writes queued samples to the store.
+ * <p>A batch is taken only after the previous one is stored or journaled. Retried and journaled batches skip existing rows, so each sample is written once.
  */
 public final class SampleWriter implements Runnable, SampleBacklog {
   private static final Logger LOG = System.getLogger(SampleWriter.class.getName());
