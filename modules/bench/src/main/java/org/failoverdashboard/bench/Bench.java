@@ -14,9 +14,7 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.Main;
 
-/**
- * The entry point of {@code ./failover bench NAME}.
- */
+/** The entry point of {@code ./failover bench NAME}. */
 public final class Bench {
   private Bench() {}
 

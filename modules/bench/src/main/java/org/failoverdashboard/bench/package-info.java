@@ -1,4 +1,2 @@
-/**
- * Performance and durability benchmarks for {@code ./failover bench}.
- */
+/** Performance and durability benchmarks for {@code ./failover bench}. */
 package org.failoverdashboard.bench;

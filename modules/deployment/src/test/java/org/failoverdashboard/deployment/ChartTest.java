@@ -16,9 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that Helm renders the chart into valid Kubernetes manifests.
- */
+/** Tests that Helm renders the chart into valid Kubernetes manifests. */
 final class ChartTest {
   private static final Path KUBERNETES =
       Path.of(System.getProperty("failover.repository", "../.."), "modules/deployment/kubernetes")

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the image runs as an unprivileged user on a read-only file system, with real PostgreSQL and Redis. It uses the host network.
+ * Tests that the image runs as an unprivileged user on a read-only file system, with real
+ * PostgreSQL and Redis. It uses the host network.
  */
 @Tag("long")
 final class ImageIT {

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the commands in {@code docs/kubernetes.md} and {@code failover services}, with the chart's permissions, against a real Kubernetes API server.
+ * Tests the commands in {@code docs/kubernetes.md} and {@code failover services}, with the chart's
+ * permissions, against a real Kubernetes API server.
  */
 @Tag("long")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

@@ -15,7 +15,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A fake Kubernetes API with type validation and optimistic concurrency (kubernetes.io, "API Concepts").
+ * A fake Kubernetes API with type validation and optimistic concurrency (kubernetes.io, "API
+ * Concepts").
  */
 final class KubernetesStandIn implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

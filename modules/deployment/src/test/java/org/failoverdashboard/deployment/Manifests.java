@@ -13,9 +13,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Objects;
 
-/**
- * Validates manifests against the Kubernetes API types.
- */
+/** Validates manifests against the Kubernetes API types. */
 final class Manifests {
   private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
   private static final String PROMETHEUS = "monitoring.coreos.com/v1";

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks the deployment files against the Restricted Pod Security Standard and the {@code trivy config} rules above low severity, with all chart features enabled.
+ * Checks the deployment files against the Restricted Pod Security Standard and the {@code trivy
+ * config} rules above low severity, with all chart features enabled.
  */
 final class MisconfigurationTest {
   private static final Path CONTAINERS =

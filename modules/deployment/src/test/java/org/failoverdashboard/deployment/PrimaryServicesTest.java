@@ -12,9 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests {@code failover services} against a fake REST API.
- */
+/** Tests {@code failover services} against a fake REST API. */
 final class PrimaryServicesTest {
   /** A cluster that is added again has a later id. */
   private static final String AGAIN = "0199b000-0000-7000-8000-000000000000";

@@ -10,7 +10,8 @@ import java.net.URI;
 import java.util.function.Supplier;
 
 /**
- * A fake Failover Dashboard REST API with the cluster {@code billing} and a cluster without a primary.
+ * A fake Failover Dashboard REST API with the cluster {@code billing} and a cluster without a
+ * primary.
  */
 final class ProgramStandIn implements AutoCloseable {
   /** The id of billing. */

@@ -17,7 +17,8 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches unpacked server binaries. Each version is unpacked into a temporary directory and then renamed, so concurrent processes never see a partial copy.
+ * Caches unpacked server binaries. Each version is unpacked into a temporary directory and then
+ * renamed, so concurrent processes never see a partial copy.
  */
 public final class BinaryCache {
   private static final String NAME = "failover-dashboard";
@@ -61,8 +62,8 @@ public final class BinaryCache {
           "No server binary was found for this platform (expected "
               + resource
               + "). Linux and macOS on amd64 or arm64 are supported. On those platforms,"
-+ " build and run Failover Dashboard as the same user, so that its"
-+ " libraries are readable.");
+              + " build and run Failover Dashboard as the same user, so that its"
+              + " libraries are readable.");
     }
     try {
       createOwnDirectory();
@@ -113,7 +114,9 @@ public final class BinaryCache {
     }
     if (Platform.ownerOf(directory) != Platform.uid()) {
       throw new IOException(
-          "it belongs to " + Files.getOwner(directory) + ", not to the current user. Remove it and try again.");
+          "it belongs to "
+              + Files.getOwner(directory)
+              + ", not to the current user. Remove it and try again.");
     }
   }
 

@@ -16,7 +16,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A certificate authority for labs and tests. It uses the JDK's keytool and keeps its files in one directory.
+ * A certificate authority for labs and tests. It uses the JDK's keytool and keeps its files in one
+ * directory.
  */
 public final class CertificateAuthority {
   /** Of all key stores that it makes. */

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A child process that ends with this JVM and writes its output to a log file. On Linux with util-linux 2.33 or newer, this includes {@code kill -9}; elsewhere it requires an orderly shutdown.
+ * A child process that ends with this JVM and writes its output to a log file. On Linux with
+ * util-linux 2.33 or newer, this includes {@code kill -9}; elsewhere it requires an orderly
+ * shutdown.
  */
 public final class ChildProcess {
   private static final int LOG_TAIL_LINES = 12;

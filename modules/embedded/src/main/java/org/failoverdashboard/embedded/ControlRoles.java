@@ -8,7 +8,8 @@ import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Creates the embedded control database with its owner role and runtime role. Neither role has the superuser's password.
+ * Creates the embedded control database with its owner role and runtime role. Neither role has the
+ * superuser's password.
  */
 final class ControlRoles {
   static final String DATABASE = "failover";

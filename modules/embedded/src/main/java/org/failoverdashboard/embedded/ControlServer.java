@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * Connects a CLI command to the external or embedded control database. It starts the embedded server if necessary.
+ * Connects a CLI command to the external or embedded control database. It starts the embedded
+ * server if necessary.
  */
 public final class ControlServer implements AutoCloseable {
   private static final String DEFAULT_NAME = ControlRoles.DATABASE;
@@ -39,7 +40,7 @@ public final class ControlServer implements AutoCloseable {
           "There is no control database in "
               + settings.directory()
               + ". Specify the data directory with --data, or an external database with"
-+ " FAILOVER_DB_HOST.");
+              + " FAILOVER_DB_HOST.");
     }
     ProgramSecrets.requireThoseOf(settings);
     ProgramSecrets secrets = ProgramSecrets.in(settings.directory());

@@ -6,7 +6,8 @@ import java.nio.file.Path;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
- * Checks free disk space in advance, because a server on a full disk may be unable to log why it fails.
+ * Checks free disk space in advance, because a server on a full disk may be unable to log why it
+ * fails.
  */
 public final class DiskSpace {
   private static final long MEGABYTE = 1L << 20;

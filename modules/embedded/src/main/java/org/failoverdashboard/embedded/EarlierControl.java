@@ -13,7 +13,9 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Manages an embedded control database from an older PostgreSQL major version during its upgrade.
- * <p>A complete database is always in place, except between two renames. If the upgrade stops there, the next start finishes the rename.
+ *
+ * <p>A complete database is always in place, except between two renames. If the upgrade stops
+ * there, the next start finishes the rename.
  */
 public final class EarlierControl {
   private static final String NEXT = "control.next";

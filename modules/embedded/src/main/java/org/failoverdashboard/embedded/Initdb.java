@@ -10,7 +10,8 @@ import java.util.List;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
 /**
- * Runs initdb in a temporary directory and renames it, so that a crash never leaves a partial data directory.
+ * Runs initdb in a temporary directory and renames it, so that a crash never leaves a partial data
+ * directory.
  */
 record Initdb(PostgresSettings settings) {
   private static final Duration LIMIT = Duration.ofSeconds(120);
@@ -91,7 +92,7 @@ record Initdb(PostgresSettings settings) {
           "PostgreSQL cannot run as root, and other users cannot access "
               + parent
               + ". Choose a directory that all users can access, or run this command as a"
-+ " normal user.");
+              + " normal user.");
     }
   }
 }

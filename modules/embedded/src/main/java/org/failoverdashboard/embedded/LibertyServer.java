@@ -28,8 +28,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Liberty with the web application as a direct child process. It is started without Liberty's
- * own script: a shell in between would be killed with its parent and leave the server behind.
+ * Runs Liberty as a direct child process. It bypasses Liberty's start script, because an
+ * intermediate shell would die with this JVM and leave the server running.
  */
 public final class LibertyServer implements AutoCloseable {
   /** For which fleet the JVM is tuned, {@code small} or {@code large}. */
@@ -94,7 +94,9 @@ public final class LibertyServer implements AutoCloseable {
           scheme, null, ANY.matcher(host).matches() ? "127.0.0.1" : host, port, null, null, null);
     } catch (URISyntaxException e) {
       throw new EmbeddedServerException(
-          Reason.NOT_STARTED, hostVariable(scheme) + " is no name or address: " + host, e);
+          Reason.NOT_STARTED,
+          hostVariable(scheme) + " is not a valid host name or address: " + host,
+          e);
     }
   }
 
@@ -168,7 +170,7 @@ public final class LibertyServer implements AutoCloseable {
     return refusal(host, 0).isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s is %s, which is no address of this machine: name one that it has, * for all, or leave it out."
+            "%s is %s, which is not an address of this machine. Set it to a local address or to * for all addresses, or unset it."
                 .formatted(hostVariable(scheme), host));
   }
 
@@ -211,7 +213,7 @@ public final class LibertyServer implements AutoCloseable {
     long limit = time.nanoTime() + atMost.toNanos();
     while (!isReady()) {
       if (!isRunning() || logTail().contains(APPLICATION_FAILED)) {
-        throw notStarted("Liberty does not start the application");
+        throw notStarted("Liberty failed to start the application");
       }
       if (DiskSpace.isFull(settings.outputDirectory())) {
         throw diskFull("Liberty cannot start");
@@ -223,7 +225,7 @@ public final class LibertyServer implements AutoCloseable {
         time.sleep(POLL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw notStarted("Interrupted while Liberty started");
+        throw notStarted("Interrupted while Liberty was starting");
       }
     }
     return true;
@@ -289,7 +291,8 @@ public final class LibertyServer implements AutoCloseable {
     while (!running.awaitExit(Duration.ofDays(1))) {
       // It goes on.
     }
-    return notStarted("The program has ended by itself, with exit code " + running.exitCode());
+    return notStarted(
+        "Failover Dashboard exited unexpectedly with exit code " + running.exitCode());
   }
 
   /** Its process id. */
@@ -492,7 +495,7 @@ public final class LibertyServer implements AutoCloseable {
     if (refused.equals(PROTECTED)) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "%s is %d, which only root may open. Choose a port from 1024 on, or give the service the right to it by AmbientCapabilities=CAP_NET_BIND_SERVICE (docs/install.md)."
+          "%s is %d, which only root may open. Choose port 1024 or higher, or set AmbientCapabilities=CAP_NET_BIND_SERVICE for the service (docs/install.md)."
               .formatted(variable, port));
     }
     throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.taken(port, variable));
@@ -512,7 +515,7 @@ public final class LibertyServer implements AutoCloseable {
   private ChildProcess running() {
     ChildProcess running = process;
     if (running == null || !running.isAlive()) {
-      throw new IllegalStateException("Liberty does not run");
+      throw new IllegalStateException("Liberty is not running");
     }
     return running;
   }

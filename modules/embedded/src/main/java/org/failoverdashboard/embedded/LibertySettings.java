@@ -7,6 +7,7 @@ import java.util.Map;
 
 /**
  * Startup settings of a Liberty server.
+ *
  * @param home the Liberty installation
  * @param userDirectory contains {@code servers/failover}; read-only
  * @param outputDirectory for logs, the work area and the certificate

@@ -15,7 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The target control database of a restore or upgrade, either external or embedded.
- * <p>An embedded database is moved into place only after the caller marks it as complete. Existing data is untouched until then.
+ *
+ * <p>An embedded database is moved into place only after the caller marks it as complete. Existing
+ * data is untouched until then.
  */
 public final class NewControlServer implements AutoCloseable {
   private final DataSource source;
@@ -48,7 +50,7 @@ public final class NewControlServer implements AutoCloseable {
           "A control database already exists in "
               + settings.directory()
               + " and will not be overwritten. Specify another directory with --data, or"
-+ " move "
+              + " move "
               + place
               + " elsewhere.");
     }

@@ -9,9 +9,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
-/**
- * Detects the operating system, architecture, host name and current user.
- */
+/** Detects the operating system, architecture, host name and current user. */
 public final class Platform {
   private static final int UID = readUid();
 
@@ -83,8 +81,7 @@ public final class Platform {
     } catch (UnknownHostException e) {
       throw new EmbeddedServerException(
           Reason.NOT_STARTED,
-          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this"
-+ " instance.",
+          "Cannot determine the host name. Set FAILOVER_OBSERVER to a name for this" + " instance.",
           e);
     }
   }

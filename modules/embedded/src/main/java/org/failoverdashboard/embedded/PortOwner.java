@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Identifies the process that listens on a port, for error messages.
- */
+/** Identifies the process that listens on a port, for error messages. */
 final class PortOwner {
   private static final Pattern PID = Pattern.compile("pid=(\\d+)|^p(\\d+)$", Pattern.MULTILINE);
 

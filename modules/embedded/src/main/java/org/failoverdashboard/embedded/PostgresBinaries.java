@@ -16,6 +16,7 @@ import org.apache.commons.compress.compressors.xz.XZCompressorInputStream;
 
 /**
  * Locates the PostgreSQL binaries: the bundled ones, unless the settings name another installation.
+ *
  * @param home contains bin, lib and share
  */
 record PostgresBinaries(Path home) {

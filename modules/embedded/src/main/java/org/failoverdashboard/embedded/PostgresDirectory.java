@@ -15,9 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 
-/**
- * Reads and writes the configuration and PID files of a PostgreSQL data directory.
- */
+/** Reads and writes the configuration and PID files of a PostgreSQL data directory. */
 final class PostgresDirectory {
   private static final String OURS = "embedded.conf";
   private static final String POSTMASTER = "postmaster.pid";

@@ -5,9 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.failoverdashboard.embedded.EmbeddedServerException.Reason;
 
-/**
- * Translates failures of an embedded PostgreSQL server into actionable error messages.
- */
+/** Translates failures of an embedded PostgreSQL server into actionable error messages. */
 final class PostgresFailures {
   /**
    * What a server says of data that another major version wrote (miscinit.c, ValidatePgVersion).
@@ -40,8 +38,8 @@ final class PostgresFailures {
           Reason.NOT_STARTED,
           what
               + ": this machine has run out of shared memory or semaphores. Killed"
-+ " servers do not release them. List them with ipcs and remove them with"
-+ " ipcrm.",
+              + " servers do not release them. List them with ipcs and remove them with"
+              + " ipcrm.",
           e);
     }
     if (message.contains("No space left on device")) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Startup settings of an embedded PostgreSQL server.
+ *
  * @param name shown in the process title and log
  * @param dataDirectory initialized if empty or missing
  * @param port on the loopback address

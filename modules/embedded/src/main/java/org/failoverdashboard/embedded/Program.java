@@ -12,7 +12,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a Failover Dashboard instance: Liberty, plus an embedded control database and Redis unless external ones are configured.
+ * Runs a Failover Dashboard instance: Liberty, plus an embedded control database and Redis unless
+ * external ones are configured.
  */
 public final class Program implements AutoCloseable {
   /** For a new control database with its first WAL, Liberty's caches and some logs. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The generated secrets of an installation, stored in a file that only its owner can read.
+ *
  * @param secretKey 32 bytes in Base64; encrypts stored passwords and signs tokens
  * @param previousKey the key before a rotation, while it is still needed
  * @param replacedAt when the last rotation finished; null during a rotation or if there was none

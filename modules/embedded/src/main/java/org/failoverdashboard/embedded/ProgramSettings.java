@@ -6,9 +6,11 @@ import java.util.Optional;
 
 /**
  * Startup settings of a local Failover Dashboard instance.
+ *
  * @param repository the build or installation to run
  * @param directory the data directory
- * @param environment overrides the generated settings; {@code FAILOVER_DB_HOST} and {@code FAILOVER_REDIS_URL} select external servers
+ * @param environment overrides the generated settings; {@code FAILOVER_DB_HOST} and {@code
+ *     FAILOVER_REDIS_URL} select external servers
  * @param keepData whether Redis persists its data
  */
 public record ProgramSettings(

@@ -53,7 +53,7 @@ public final class RedisServer implements AutoCloseable {
           "Port "
               + port()
               + " is in use by another process, but Redis needs it. Stop that process or"
-+ " choose another port.");
+              + " choose another port.");
     }
     try {
       ChildProcess started = launch();

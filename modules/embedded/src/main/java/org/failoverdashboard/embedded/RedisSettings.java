@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * Startup settings of an embedded Redis server.
+ *
  * @param directory for data and logs
  * @param port on the loopback address
  * @param password empty to disable authentication

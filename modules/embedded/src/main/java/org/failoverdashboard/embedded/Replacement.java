@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Replaces this process with another through execve(2). The process ID is kept, so signals reach the new process and the launcher uses no more memory.
+ * Replaces this process with another through execve(2). The process ID is kept, so signals reach
+ * the new process and the launcher uses no more memory.
  */
 final class Replacement {
   private Replacement() {}

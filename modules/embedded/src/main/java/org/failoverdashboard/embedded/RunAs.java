@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Selects the operating system user for a server process, because PostgreSQL refuses to run as root.
+ * Selects the operating system user for a server process, because PostgreSQL refuses to run as
+ * root.
  */
 public sealed interface RunAs {
   /** What stands before the server's command. */

@@ -5,9 +5,7 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/**
- * POSIX signals sent through kill(2). Java itself can send only TERM and KILL.
- */
+/** POSIX signals sent through kill(2). Java itself can send only TERM and KILL. */
 public enum Signal {
   INT(2, 2),
   QUIT(3, 3),
@@ -42,7 +40,8 @@ public enum Signal {
       int failed =
           (int) KILL.invokeExact(Math.toIntExact(receiver.pid()), ON_MAC ? onMac : onLinux);
       if (failed != 0 && receiver.isAlive()) {
-        throw new IllegalStateException("Cannot send signal " + this + " to process " + receiver.pid());
+        throw new IllegalStateException(
+            "Cannot send signal " + this + " to process " + receiver.pid());
       }
     } catch (RuntimeException | Error e) {
       throw e;

@@ -121,7 +121,7 @@ class PostgresServerIT {
         PostgresServer server = server(settings)) {
       assertThatThrownBy(server::start)
           .isInstanceOf(EmbeddedServerException.class)
-          .hasMessageContaining("Port " + other.getLocalPort() + " is taken");
+          .hasMessageContaining("Port " + other.getLocalPort() + " is in use");
     }
   }
 

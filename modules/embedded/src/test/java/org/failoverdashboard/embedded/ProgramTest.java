@@ -195,7 +195,7 @@ final class ProgramTest {
 
       assertThatThrownBy(() -> start(port).kill())
           .isInstanceOf(EmbeddedServerException.class)
-          .hasMessageContainingAll("Port " + port + " is taken", "FAILOVER_HTTP_PORT=");
+          .hasMessageContainingAll("Port " + port + " is in use", "FAILOVER_HTTP_PORT=");
     }
   }
 

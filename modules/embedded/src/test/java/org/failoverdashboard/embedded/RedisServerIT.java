@@ -43,7 +43,7 @@ class RedisServerIT {
     try (RedisServer redis = redis(false);
         ServerSocket other = new ServerSocket(redis.port(), 1, InetAddress.getLoopbackAddress())) {
       assertThatThrownBy(redis::start)
-          .hasMessageContaining("Port " + other.getLocalPort() + " is taken");
+          .hasMessageContaining("Port " + other.getLocalPort() + " is in use");
     }
   }
 

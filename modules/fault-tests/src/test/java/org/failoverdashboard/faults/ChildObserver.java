@@ -10,9 +10,7 @@ import org.failoverdashboard.embedded.ChildProcess;
 import org.failoverdashboard.embedded.RunAs;
 import org.failoverdashboard.embedded.Signal;
 
-/**
- * Controls an {@link ObserverProcess} from the test JVM.
- */
+/** Controls an {@link ObserverProcess} from the test JVM. */
 final class ChildObserver implements AutoCloseable {
   private final String name;
   private final ChildProcess process;

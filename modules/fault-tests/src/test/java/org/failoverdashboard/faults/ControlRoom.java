@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives tests direct access to the real control database, bypassing the proxies.
- */
+/** Gives tests direct access to the real control database, bypassing the proxies. */
 final class ControlRoom implements AutoCloseable {
   /** What takes each record of a failover back; given the term and the primary before it. */
   private static final Map<Moment, String> UNDOINGS =

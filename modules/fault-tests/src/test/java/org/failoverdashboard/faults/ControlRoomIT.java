@@ -20,9 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Scenarios 12, 13 and 19: failures of the control database, Redis and instance clocks.
- */
+/** Scenarios 12, 13 and 19: failures of the control database, Redis and instance clocks. */
 @InFaultLab
 @Tag("slow")
 class ControlRoomIT {

@@ -18,7 +18,9 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.policy.Policy;
 
 /**
- * A cluster configuration and fault sequence generated from a seed. Each part has its own random source, so changing one leaves the others stable.
+ * A cluster configuration and fault sequence generated from a seed. Each part has its own random
+ * source, so changing one leaves the others stable.
+ *
  * @param version the PostgreSQL version
  * @param nodes the first is the primary
  * @param synchronous which nodes set {@code synchronous_standby_names}
@@ -288,7 +290,8 @@ record DrawnCluster(
     }
     lines.add("primary_conninfo: " + conninfo + (slots ? ", with slots" : ", without slots"));
     lines.add("synchronous_standby_names " + synchronous + ": " + synchronousNames);
-    lines.add("Failover Dashboard connects " + (superuser ? "as a superuser" : "with docs/roles.sql"));
+    lines.add(
+        "Failover Dashboard connects " + (superuser ? "as a superuser" : "with docs/roles.sql"));
     habits.forEach(habit -> lines.add(habit.words));
     lines.addAll(statements);
     lines.add("clients begin with: " + greeting);

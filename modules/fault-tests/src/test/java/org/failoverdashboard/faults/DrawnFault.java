@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A randomly generated fault.
+ *
  * @param node the node index; the first is the primary
  * @param other the other end of a link, or the node itself
  * @param later the delay after the previous fault

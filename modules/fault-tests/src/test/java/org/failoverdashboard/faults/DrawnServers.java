@@ -36,7 +36,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real servers of a randomized cluster. Monitoring and replication use fault proxies; clients connect directly.
+ * The real servers of a randomized cluster. Monitoring and replication use fault proxies; clients
+ * connect directly.
  */
 final class DrawnServers implements AutoCloseable {
   static final Credentials PROGRAM = new Credentials("failover", "secret", "postgres");

@@ -33,9 +33,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs one randomized cluster through its faults and recovery, recording commits and events.
- */
+/** Runs one randomized cluster through its faults and recovery, recording commits and events. */
 final class DrawnTrial {
   /** For what comes by itself, on a machine whose few cores carry several such clusters. */
   private static final Duration LIMIT = Duration.ofSeconds(25);

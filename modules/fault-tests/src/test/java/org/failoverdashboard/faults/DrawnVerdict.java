@@ -19,9 +19,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.policy.Response;
 
-/**
- * Checks a randomized trial for safety violations and incorrect predictions.
- */
+/** Checks a randomized trial for safety violations and incorrect predictions. */
 final class DrawnVerdict {
   /** What a look at a server and an answer of it may take. */
   private static final Duration UNDERWAY = Duration.ofSeconds(1);
@@ -84,7 +82,8 @@ final class DrawnVerdict {
             seen.told().stream()
                 .map(Told::payload)
                 .anyMatch(it ->
-                    it.contains("where synchronous commit is reduced or disabled: ") && it.contains(owner)));
+                    it.contains("where synchronous commit is reduced or disabled: ")
+                        && it.contains(owner)));
   }
 
   private void oneWriter() {
@@ -190,7 +189,7 @@ final class DrawnVerdict {
   private void promisedIsDone() {
     for (Ordered order : seen.orders()) {
       // That such sessions undo a switchover is said before, and seen only when one begins.
-      boolean insisted = !drawn.exempt().isEmpty() && order.outcome().contains("goes on writing");
+      boolean insisted = !drawn.exempt().isEmpty() && order.outcome().contains("keeps writing");
       // So is what a slow archive does.
       boolean archived =
           drawn.habits().contains(DrawnCluster.Habit.SLOWLY_ARCHIVED)

@@ -16,9 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that a drill switches over and back automatically.
- */
+/** Tests that a drill switches over and back automatically. */
 @Tag("long")
 @Timeout(240)
 class DrillIT {

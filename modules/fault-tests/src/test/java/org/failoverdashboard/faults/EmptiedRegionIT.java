@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests region evacuation and failback on real servers.
- */
+/** Tests region evacuation and failback on real servers. */
 @Timeout(600)
 @Tag("slow")
 class EmptiedRegionIT {

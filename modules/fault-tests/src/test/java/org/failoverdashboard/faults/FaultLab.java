@@ -33,8 +33,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test environment with real servers, a control database and several instances. It checks for lost commits and split brain.
- * <p>Each test ends with {@link #settle}, which restores and verifies the cluster. The primary may then be another node.
+ * A test environment with real servers, a control database and several instances. It checks for
+ * lost commits and split brain.
+ *
+ * <p>Each test ends with {@link #settle}, which restores and verifies the cluster. The primary may
+ * then be another node.
  */
 final class FaultLab implements AutoCloseable {
   static final String CLUSTER = "orders";

@@ -6,7 +6,8 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * Blocks one instance at a chosen failover log write, inside the control database. Only one breakpoint can be active.
+ * Blocks one instance at a chosen failover log write, inside the control database. Only one
+ * breakpoint can be active.
  */
 final class Hold implements AutoCloseable {
   /** What the observer is about to record. */

@@ -12,7 +12,8 @@ import org.failoverdashboard.lab.control.LabControl;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The target of the rejoin command in tests. It is initially unreachable, like a host that is still down.
+ * The target of the rejoin command in tests. It is initially unreachable, like a host that is still
+ * down.
  */
 final class Hosts implements AutoCloseable {
   private final LabControl control;

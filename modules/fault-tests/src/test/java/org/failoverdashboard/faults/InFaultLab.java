@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Injects a shared {@link FaultLab} with three nodes and three instances. It is repaired and verified after each test.
+ * Injects a shared {@link FaultLab} with three nodes and three instances. It is repaired and
+ * verified after each test.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -10,9 +10,7 @@ import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * The fault proxies between one instance and the nodes and control database.
- */
+/** The fault proxies between one instance and the nodes and control database. */
 final class Network implements AutoCloseable {
   private final Map<String, FaultProxy> nodes = new LinkedHashMap<>();
   private final FaultProxy control;

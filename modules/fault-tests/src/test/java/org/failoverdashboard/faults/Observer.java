@@ -32,7 +32,8 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A test instance assembled from production components. A scheduler and direct calls replace the container's timers and events.
+ * A test instance assembled from production components. A scheduler and direct calls replace the
+ * container's timers and events.
  */
 final class Observer implements AutoCloseable {
   private final ObserverSettings settings;

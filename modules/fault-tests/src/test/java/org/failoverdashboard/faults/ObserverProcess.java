@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
-/**
- * Runs a test instance in a separate JVM, so that it can be killed or suspended.
- */
+/** Runs a test instance in a separate JVM, so that it can be killed or suspended. */
 final class ObserverProcess {
   /** One look at each server does not show that the standbys hold what was confirmed before. */
   static final String READY = "ready";

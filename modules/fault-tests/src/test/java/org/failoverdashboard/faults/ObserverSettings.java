@@ -15,6 +15,7 @@ import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
  * The connection settings of a test instance.
+ *
  * @param nodes addresses by node name
  * @param signIn the credentials for all nodes
  * @param redis empty to run without Redis

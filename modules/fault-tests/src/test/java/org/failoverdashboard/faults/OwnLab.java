@@ -12,7 +12,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Gives a test class its own lab. The lab is repaired and verified after each test, or replaced if that fails.
+ * Gives a test class its own lab. The lab is repaired and verified after each test, or replaced if
+ * that fails.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OwnLab {

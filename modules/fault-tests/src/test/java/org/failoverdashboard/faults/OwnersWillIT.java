@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Scenarios 17 and 22: the policy, a pause or maintenance blocks an action, and the reason is reported.
+ * Scenarios 17 and 22: the policy, a pause or maintenance blocks an action, and the reason is
+ * reported.
  */
 @InFaultLab
 @Tag("slow")
@@ -96,7 +97,7 @@ class OwnersWillIT {
     assertThat(lab.told("incident.blocked"))
         .anySatisfy(told -> {
           assertThat(told.actor()).isEqualTo("no-candidate");
-          assertThat(told.reason()).contains("is marked never to be promoted");
+          assertThat(told.reason()).contains("excluded from promotion");
         });
     lab.nothingHappensFor(Duration.ofSeconds(2));
   }

@@ -44,9 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests monitoring and operations on a cluster managed by a real Patroni.
- */
+/** Tests monitoring and operations on a cluster managed by a real Patroni. */
 @Tag("long")
 @Timeout(480)
 class PatroniIT {

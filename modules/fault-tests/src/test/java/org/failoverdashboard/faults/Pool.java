@@ -14,7 +14,8 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /**
- * A validating connection pool for the control database, with the timeouts of {@code liberty-config/control-database.xml}.
+ * A validating connection pool for the control database, with the timeouts of {@code
+ * liberty-config/control-database.xml}.
  */
 final class Pool implements DataSource, ConnectionEventListener, AutoCloseable {
   private static final int CONNECT_S = 2;

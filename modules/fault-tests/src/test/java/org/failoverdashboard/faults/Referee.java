@@ -20,7 +20,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects split brain by continuously writing directly to every node and recording the acknowledged commits.
+ * Detects split brain by continuously writing directly to every node and recording the acknowledged
+ * commits.
  */
 final class Referee implements AutoCloseable {
   /**

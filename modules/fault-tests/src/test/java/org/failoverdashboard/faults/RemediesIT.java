@@ -22,9 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests that running the SQL suggested by a readiness finding resolves it.
- */
+/** Tests that running the SQL suggested by a readiness finding resolves it. */
 @Tag("slow")
 class RemediesIT {
   private static final String CLUSTER = "orders";

@@ -5,9 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.failoverdashboard.lab.LabNode;
 
-/**
- * Captures a cluster before a primary failure, for comparison with the outcome.
- */
+/** Captures a cluster before a primary failure, for comparison with the outcome. */
 record Replaced(FaultLab lab, LabNode primary, long term, int timeline) {
   static Replaced from(FaultLab lab) {
     LabNode primary = lab.primary();

@@ -5,9 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 
-/**
- * An in-process instance with its network, clocks and emitted events.
- */
+/** An in-process instance with its network, clocks and emitted events. */
 final class Seat implements AutoCloseable {
   private final Network network;
   private final ShiftedTime time = new ShiftedTime();

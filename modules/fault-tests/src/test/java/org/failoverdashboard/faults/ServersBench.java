@@ -23,7 +23,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs randomized fault trials on real servers for {@code ./failover bench servers}. It exits with 1 if a guarantee is violated.
+ * Runs randomized fault trials on real servers for {@code ./failover bench servers}. It exits with
+ * 1 if a guarantee is violated.
  */
 final class ServersBench {
   /** From this version on the servers lie on the class path. */

@@ -13,9 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/**
- * Caches one lab of each kind for the test run and replaces labs that cannot be repaired.
- */
+/** Caches one lab of each kind for the test run and replaces labs that cannot be repaired. */
 final class SharedLabs implements ParameterResolver, AfterEachCallback {
   private static final Namespace LABS = Namespace.create(SharedLabs.class);
 

@@ -5,9 +5,7 @@ import java.time.Instant;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * An instance clock whose wall time can be shifted.
- */
+/** An instance clock whose wall time can be shifted. */
 final class ShiftedTime implements Time {
   private final Time system = new SystemTime();
   private volatile Duration shift = Duration.ZERO;

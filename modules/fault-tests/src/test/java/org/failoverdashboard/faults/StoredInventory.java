@@ -30,7 +30,8 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the inventory from the control database and substitutes one instance's proxy addresses. As in production, terms never decrease.
+ * Reads the inventory from the control database and substitutes one instance's proxy addresses. As
+ * in production, terms never decrease.
  */
 final class StoredInventory extends FixedInventory {
   private static final JsonMapper JSON =

@@ -4,6 +4,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * An event emitted by a test instance.
+ *
  * @param actor the rule or instance that caused it
  */
 record Told(String type, String actor, String reason, String payload) {

@@ -21,9 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the ownership and term markers that installations store on the servers.
- */
+/** Tests the ownership and term markers that installations store on the servers. */
 @Timeout(360)
 @Tag("slow")
 class TwoInstallationsIT {

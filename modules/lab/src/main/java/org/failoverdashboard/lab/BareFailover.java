@@ -15,7 +15,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.postgresql.PGConnection;
 
 /**
- * A minimal failover without voting, recording or fencing. Its duration is the baseline that PostgreSQL and the machine impose.
+ * A minimal failover without voting, recording or fencing. Its duration is the baseline that
+ * PostgreSQL and the machine impose.
  */
 public final class BareFailover {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -128,7 +129,8 @@ public final class BareFailover {
     long limit = time.nanoTime() + PATIENCE.toNanos();
     while (!holds(connection, condition)) {
       if (time.nanoTime() - limit > 0) {
-        throw new LabException("Timed out after " + PATIENCE.toSeconds() + " s waiting for " + condition);
+        throw new LabException(
+            "Timed out after " + PATIENCE.toSeconds() + " s waiting for " + condition);
       }
       time.sleep(POLL);
     }

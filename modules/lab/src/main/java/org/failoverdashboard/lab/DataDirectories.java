@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.failoverdashboard.embedded.BinaryCache;
 
-/**
- * Copies PostgreSQL data directories.
- */
+/** Copies PostgreSQL data directories. */
 public final class DataDirectories {
   /** What pg_basebackup leaves out, too: a running server's own, worthless to another. */
   private static final Set<String> ONLY_FOLDERS =

@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
-/**
- * Defines the two clusters and six regions of the demo.
- */
+/** Defines the two clusters and six regions of the demo. */
 public final class DemoTopology {
   /** Where the demo's observer and its clients stand. */
   public static final String OBSERVER_REGION = "eu-central-1";

@@ -6,9 +6,7 @@ import java.util.List;
 import org.failoverdashboard.lab.writers.LabWriter;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Holds the clusters and write clients of one lab process.
- */
+/** Holds the clusters and write clients of one lab process. */
 public final class Lab implements AutoCloseable {
   private final List<LabCluster> clusters;
   private final List<LabWriter> writers = new ArrayList<>();

@@ -2,9 +2,7 @@ package org.failoverdashboard.lab;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * Thrown when a lab operation fails. The message is shown to the user.
- */
+/** Thrown when a lab operation fails. The message is shown to the user. */
 public final class LabException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -88,7 +88,8 @@ public record LabNode(
 
   private FaultProxy proxy(@Nullable FaultProxy proxy) {
     if (proxy == null) {
-      throw new LabException("The links of " + name + " have no proxies, so faults cannot be injected.");
+      throw new LabException(
+          "The links of " + name + " have no proxies, so faults cannot be injected.");
     }
     return proxy;
   }

@@ -20,7 +20,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs Failover Dashboard against a lab, for the demo, tests and benchmarks. {@link #start} runs all startup steps; a caller that shows progress can run them individually.
+ * Runs Failover Dashboard against a lab, for the demo, tests and benchmarks. {@link #start} runs
+ * all startup steps; a caller that shows progress can run them individually.
  */
 public final class LabProgram implements AutoCloseable {
   private static final Duration HEALTHY_LIMIT = Duration.ofSeconds(90);

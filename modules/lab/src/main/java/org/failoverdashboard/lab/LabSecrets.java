@@ -3,9 +3,7 @@ package org.failoverdashboard.lab;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/**
- * The passwords generated for one lab.
- */
+/** The passwords generated for one lab. */
 public record LabSecrets(String superuser, String observer, String writer) {
   private static final SecureRandom RANDOM = new SecureRandom();
 

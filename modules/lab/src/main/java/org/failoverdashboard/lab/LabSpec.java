@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The specification of a lab cluster.
+ *
  * @param nodes the first starts as the primary
  * @param synchronous whether commits wait for one standby
  * @param parameters additional PostgreSQL settings

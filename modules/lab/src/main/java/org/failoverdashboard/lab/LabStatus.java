@@ -6,9 +6,7 @@ import java.util.List;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The current status of the lab's clusters and nodes.
- */
+/** The current status of the lab's clusters and nodes. */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 public record LabStatus(List<ClusterStatus> clusters) {
 

@@ -13,9 +13,7 @@ import java.time.Duration;
 import java.util.Base64;
 import org.failoverdashboard.embedded.Program;
 
-/**
- * A REST client that calls Failover Dashboard as the administrator.
- */
+/** A REST client that calls Failover Dashboard as the administrator. */
 public final class ProgramClient {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration LIMIT = Duration.ofSeconds(30);

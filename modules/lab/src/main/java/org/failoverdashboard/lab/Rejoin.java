@@ -29,7 +29,8 @@ final class Rejoin {
     }
     if (!primary.isPrimary()) {
       throw new LabException(
-          primary.name() + " is not a running primary. Specify the current primary, or start it first.");
+          primary.name()
+              + " is not a running primary. Specify the current primary, or start it first.");
     }
     if (node.streamsFrom(primary)) {
       return false;

@@ -7,9 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/**
- * Provides the rejoin command that turns a former lab primary into a standby.
- */
+/** Provides the rejoin command that turns a former lab primary into a standby. */
 public final class RejoinScript {
   private static final String NAME = "rejoin.sh";
 

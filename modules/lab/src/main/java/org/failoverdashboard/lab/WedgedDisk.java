@@ -11,7 +11,10 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Simulates a stalled WAL disk: commits hang while reads succeed.
- * <p>A backend is stopped during {@code commit_delay}, while it holds the WAL write lock (PostgreSQL manual, 28.5 and 19.5.1). Only that session has the delay; otherwise another writer could hold the lock instead.
+ *
+ * <p>A backend is stopped during {@code commit_delay}, while it holds the WAL write lock
+ * (PostgreSQL manual, 28.5 and 19.5.1). Only that session has the delay; otherwise another writer
+ * could hold the lock instead.
  */
 public final class WedgedDisk implements AutoCloseable {
   private static final int ATTEMPTS = 20;

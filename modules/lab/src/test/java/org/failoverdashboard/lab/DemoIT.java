@@ -24,7 +24,8 @@ class DemoIT {
 
   @Test
   void isControlledFromAnotherProcess() {
-    assertThatThrownBy(() -> LabClient.in(directory)).hasMessageContaining("No lab runs here");
+    assertThatThrownBy(() -> LabClient.in(directory))
+        .hasMessageContaining("No lab is running here");
     LabCluster orders = LabCluster.start(DemoTopology.orders(directory), time);
     Latency.apply(orders, DemoTopology.OBSERVER_REGION);
     try (Lab lab = new Lab(List.of(orders), time);
@@ -43,7 +44,7 @@ class DemoIT {
       assertThatThrownBy(() -> client.kill("orders", "nobody"))
           .hasMessage("Cluster orders has no node nobody.");
       assertThatThrownBy(() -> client.command("dance", Map.of()))
-          .hasMessage("The lab knows no command dance.");
+          .hasMessage("Unknown lab command dance.");
     }
   }
 

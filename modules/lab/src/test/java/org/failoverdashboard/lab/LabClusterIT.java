@@ -54,7 +54,7 @@ class LabClusterIT {
       LabNode standby = cluster.nodes().getLast();
       assertThatThrownBy(() -> cluster.rejoin(primary.name(), standby.name()))
           .isInstanceOf(LabException.class)
-          .hasMessageContaining("is not a primary now");
+          .hasMessageContaining("is not a running primary");
       assertThatThrownBy(() -> cluster.rejoin("nobody", primary.name()))
           .hasMessage("Cluster orders has no node nobody.");
       assertThat(primary.isPrimary()).isTrue();

@@ -43,11 +43,11 @@ class StartTest {
   void portConflictCreatesAndUpgradesNothing(@TempDir Path home) throws IOException {
     Path data = home.resolve("data");
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is taken");
+      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is in use");
       assertThat(data).doesNotExist();
 
       Path next = Files.createDirectories(data.resolve("control.next"));
-      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is taken");
+      assertThatThrownBy(() -> start(data, other.getLocalPort())).hasMessageContaining("is in use");
       assertThat(next).exists();
     }
   }

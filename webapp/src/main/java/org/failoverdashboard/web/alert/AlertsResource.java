@@ -31,9 +31,7 @@ import org.failoverdashboard.web.rest.Moments;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints to list and acknowledge alerts.
- */
+/** REST endpoints to list and acknowledge alerts. */
 @Path("alerts")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -68,8 +66,8 @@ public class AlertsResource {
       summary = "List open and recently resolved alerts",
       description =
           "Alert kinds are listed in docs/alerts.md. Times come from the instance's"
-+ " clock. With as_of, only the alerts that were open at that time are"
-+ " returned. Resolved alerts are kept for 90 days.")
+              + " clock. With as_of, only the alerts that were open at that time are"
+              + " returned. Resolved alerts are kept for 90 days.")
   @APIResponse(responseCode = "200", description = "Open and recently resolved alerts")
   public AlertList list(
       @Parameter(description = "ISO-8601, such as 2026-11-24T12:00:00Z. Default: now")
@@ -98,8 +96,9 @@ public class AlertsResource {
         seen(alerts.open()).stream()
             .filter(open -> open.id().equals(wanted))
             .findFirst()
-            .orElseThrow(
-                () -> new NotFoundException("There is no open alert " + id + ". It may have been resolved."));
+            .orElseThrow(() ->
+                new NotFoundException(
+                    "There is no open alert " + id + ". It may have been resolved."));
     if (!sees(caller.commanded(), alert)) {
       String asked = "acknowledge " + alert.key();
       gate.denied(caller.actor(), asked, alert.cluster(), caller.getName() + " may not " + asked);

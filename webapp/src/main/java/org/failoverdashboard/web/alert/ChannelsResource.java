@@ -28,9 +28,7 @@ import org.failoverdashboard.web.access.Caller;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for notification channels, alert routes and silences.
- */
+/** REST endpoints for notification channels, alert routes and silences. */
 @Path("alerting")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -63,9 +61,9 @@ public class ChannelsResource {
       summary = "Create or update a notification channel",
       description =
           "Slack, Teams, Alertmanager and webhook channels need only an address."
-+ " PagerDuty needs its routing key as the secret. Email needs a server, a"
-+ " sender and recipients. Omitted fields keep their values, unless the address"
-+ " changes to another host. See docs/alerts.md.")
+              + " PagerDuty needs its routing key as the secret. Email needs a server, a"
+              + " sender and recipients. Omitted fields keep their values, unless the address"
+              + " changes to another host. See docs/alerts.md.")
   @APIResponse(responseCode = "200", description = "The channel")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Channel save(@PathParam("name") String name, @Nullable ChannelForm form) {
@@ -83,7 +81,9 @@ public class ChannelsResource {
   @POST
   @Path("channels/{name}/test")
   @Operation(summary = "Send a test notification")
-  @APIResponse(responseCode = "200", description = "The delivery result and the receiver's response")
+  @APIResponse(
+      responseCode = "200",
+      description = "The delivery result and the receiver's response")
   public Tried test(@PathParam("name") String name) {
     return channels.test(name, caller.actor());
   }
@@ -102,7 +102,7 @@ public class ChannelsResource {
       summary = "Replace all alert routes",
       description =
           "The first matching route applies. If it sets go_on, later routes are also"
-+ " evaluated. An alert that matches no route goes to all channels.")
+              + " evaluated. An alert that matches no route goes to all channels.")
   @APIResponse(responseCode = "200", description = "All routes in evaluation order")
   public Items<Route> route(@Nullable List<@Nullable Route> routes) {
     return new Items<>(channels.route(routes, caller.actor()));
@@ -114,11 +114,12 @@ public class ChannelsResource {
       summary = "Preview the recipients of an alert",
       description =
           "Evaluates the current channels, routes and silences without sending"
-+ " anything. A cluster is matched by its tags and the region of its primary. A"
-+ " silenced alert has no recipients.")
+              + " anything. A cluster is matched by its tags and the region of its primary. A"
+              + " silenced alert has no recipients.")
   @APIResponse(
       responseCode = "200",
-      description = "The channels; after_minutes is the escalation delay for an unacknowledged alert")
+      description =
+          "The channels; after_minutes is the escalation delay for an unacknowledged alert")
   public Items<Hearer> hearers(
       @QueryParam("kind") @Nullable String kind, @QueryParam("cluster") @Nullable String cluster) {
     return new Items<>(channels.hearers(kind, cluster));
@@ -136,7 +137,8 @@ public class ChannelsResource {
   @Path("silences")
   @Operation(
       summary = "Silence matching alerts for a limited time",
-      description = "Silenced alerts are still displayed. The fields minutes and reason are required.")
+      description =
+          "Silenced alerts are still displayed. The fields minutes and reason are required.")
   @APIResponse(responseCode = "200", description = "The silence")
   public Silence silence(@Nullable SilenceForm form) {
     return channels.silence(form, caller.actor());

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Unvalidated audit search input from REST or the web console. Null or empty fields are ignored.
+ *
  * @param from a time such as 2026-11-24T12:00:00Z, as is {@code to}
  * @param text words that must all occur in the event
  */

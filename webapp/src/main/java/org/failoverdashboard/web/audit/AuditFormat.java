@@ -8,9 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.failoverdashboard.web.rest.EventItem;
 
-/**
- * The file formats of an audit export.
- */
+/** The file formats of an audit export. */
 enum AuditFormat {
   /** RFC 4180, with a header. */
   CSV(

@@ -37,9 +37,7 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.failoverdashboard.web.rest.ReadFrom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints to search and export the audit log.
- */
+/** REST endpoints to search and export the audit log. */
 @Path("audit")
 @Tag(name = "History")
 @ReadFrom
@@ -73,7 +71,8 @@ public class AuditResource {
   @Produces({"text/csv", "application/jsonl", MediaType.APPLICATION_JSON})
   @Operation(
       summary = "Export the audit log, newest first",
-      description = "The response is streamed. If the connection closes early, the file is incomplete.")
+      description =
+          "The response is streamed. If the connection closes early, the file is incomplete.")
   @APIResponse(responseCode = "200", description = "CSV with a header, or one JSON object per line")
   public Response export(
       @BeanParam AuditParameters filter,
@@ -121,7 +120,9 @@ public class AuditResource {
     @Nullable String actor;
 
     @QueryParam("object")
-    @Parameter(description = "The affected object, such as cluster:orders, orders or orders/orders-us-east-1")
+    @Parameter(
+        description =
+            "The affected object, such as cluster:orders, orders or orders/orders-us-east-1")
     @Nullable String object;
 
     @QueryParam("from")

@@ -16,7 +16,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Checks that the control database responds within a second. Driver errors are omitted, because they contain addresses and the health endpoint is public.
+ * Checks that the control database responds within a second. Driver errors are omitted, because
+ * they contain addresses and the health endpoint is public.
  */
 @Readiness
 @ApplicationScoped

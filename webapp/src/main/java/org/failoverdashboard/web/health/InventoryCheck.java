@@ -10,9 +10,7 @@ import org.eclipse.microprofile.health.Startup;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.ControlDatabase.ControlDatabaseReady;
 
-/**
- * The startup check, which passes once the schema is migrated and the inventory is loaded.
- */
+/** The startup check, which passes once the schema is migrated and the inventory is loaded. */
 @Startup
 @ApplicationScoped
 public class InventoryCheck implements HealthCheck {

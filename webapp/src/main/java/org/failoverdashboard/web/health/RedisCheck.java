@@ -7,9 +7,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 import org.failoverdashboard.monitoring.api.sharing.RedisHealth;
 
-/**
- * Checks that Redis is available for sharing live state between instances.
- */
+/** Checks that Redis is available for sharing live state between instances. */
 @Readiness
 @ApplicationScoped
 public class RedisCheck implements HealthCheck {

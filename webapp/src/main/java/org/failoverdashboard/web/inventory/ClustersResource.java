@@ -32,7 +32,8 @@ import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
 /**
- * REST endpoints for clusters. The class path is the root, so that other resources can add paths below a cluster.
+ * REST endpoints for clusters. The class path is the root, so that other resources can add paths
+ * below a cluster.
  */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
@@ -63,7 +64,9 @@ public class ClustersResource {
   @Operation(
       summary = "Create a cluster with its nodes",
       description = "Tests the connection to each server first, unless check=false.")
-  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
+  @APIResponse(
+      responseCode = "201",
+      description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @QueryParam("check") @DefaultValue("true") boolean check, ClusterForm form) {
@@ -84,7 +87,8 @@ public class ClustersResource {
   @Path("clusters/{name}")
   @Operation(
       summary = "Replace a cluster; requires its ETag in If-Match",
-      description = "If nodes is omitted, the nodes are unchanged. Otherwise the list replaces them.")
+      description =
+          "If nodes is omitted, the nodes are unchanged. Otherwise the list replaces them.")
   @APIResponse(responseCode = "200", description = "The updated cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response replace(

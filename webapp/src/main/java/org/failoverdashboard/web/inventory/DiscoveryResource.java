@@ -50,8 +50,8 @@ public class DiscoveryResource {
       summary = "Discover a cluster from one of its nodes, and create it if dry_run is false",
       description =
           "Finds the primary through pg_stat_wal_receiver and the standbys through"
-+ " pg_stat_replication. All connections use the same user and password. By"
-+ " default, nothing is created.")
+              + " pg_stat_replication. All connections use the same user and password. By"
+              + " default, nothing is created.")
   @APIResponse(responseCode = "200", description = "The discovered cluster, without passwords")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Answer discover(DiscoveryForm form) {
@@ -69,10 +69,12 @@ public class DiscoveryResource {
       summary = "Generate the setup that gives Failover Dashboard access to a cluster",
       description =
           "Returns SQL to run as a superuser in psql on the primary, and the"
-+ " pg_hba.conf line for every server. No server is queried.")
+              + " pg_hba.conf line for every server. No server is queried.")
   @APIResponse(responseCode = "200", description = "The SQL and the pg_hba.conf line")
   public Admission admission(
-      @Parameter(description = "One of the servers; used to determine the client address for pg_hba.conf")
+      @Parameter(
+              description =
+                  "One of the servers; used to determine the client address for pg_hba.conf")
           @QueryParam("host")
           @Nullable String host,
       @Parameter(description = "The PostgreSQL port. Default: 5432") @QueryParam("port")

@@ -16,9 +16,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Applies inventory edits on behalf of the caller and looks up stored objects.
- */
+/** Applies inventory edits on behalf of the caller and looks up stored objects. */
 @ApplicationScoped
 public class Edits {
   @Inject private InventoryEditor editor;

@@ -20,9 +20,7 @@ import org.failoverdashboard.web.act.ReasonForm;
 import org.failoverdashboard.web.rest.Moments;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints to pause a cluster and to put a node in maintenance.
- */
+/** REST endpoints to pause a cluster and to put a node in maintenance. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -58,8 +56,8 @@ public class HandsOffResource {
       summary = "Pause automatic actions on a cluster; monitoring continues",
       description =
           "The user and the reason are shown wherever the pause blocks an action. If"
-+ " until is set, the cluster resumes automatically at that time. Pause it"
-+ " again to change the time.")
+              + " until is set, the cluster resumes automatically at that time. Pause it"
+              + " again to change the time.")
   @APIResponse(responseCode = "200", description = "The paused cluster")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response pause(@PathParam("cluster") String cluster, @Nullable PauseForm form) {
@@ -95,8 +93,8 @@ public class HandsOffResource {
       summary = "Begin or end the maintenance of a node",
       description =
           "A node in maintenance is monitored but not changed. A standby is not"
-+ " promoted, detached or repointed. A primary is not failed over. A former"
-+ " primary is not fenced or rejoined.")
+              + " promoted, detached or repointed. A primary is not failed over. A former"
+              + " primary is not fenced or rejoined.")
   @APIResponse(responseCode = "200", description = "The updated node")
   public Response maintenance(
       @PathParam("cluster") String cluster,

@@ -30,9 +30,7 @@ import org.failoverdashboard.web.yaml.Document;
 import org.failoverdashboard.web.yaml.YamlProvider;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints to import and export the inventory.
- */
+/** REST endpoints to import and export the inventory. */
 @Path("/inventory")
 @Tag(name = "Inventory")
 @ApplicationScoped
@@ -52,8 +50,8 @@ public class InventoryResource {
       summary = "Export the inventory",
       description =
           "Importing the exported document changes nothing. Passwords are omitted. With"
-+ " alerting=true, it also contains the notification channels and routes,"
-+ " without addresses and secrets.")
+              + " alerting=true, it also contains the notification channels and routes,"
+              + " without addresses and secrets.")
   @APIResponse(responseCode = "200", description = "The inventory as YAML, or as JSON")
   public Document export(
       @Parameter(description = "Include notification channels and alert routes")
@@ -82,7 +80,7 @@ public class InventoryResource {
       summary = "Import a full or partial inventory atomically",
       description =
           "Objects that are not in the document are kept, unless prune=true. The import"
-+ " is idempotent. Send a server list from a spreadsheet as text/csv.")
+              + " is idempotent. Send a server list from a spreadsheet as text/csv.")
   @APIResponse(responseCode = "200", description = "The result for each object")
   @APIResponse(responseCode = "409", ref = "Problem")
   @APIResponse(responseCode = "413", ref = "Problem")

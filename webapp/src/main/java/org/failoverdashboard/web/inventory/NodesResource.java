@@ -28,9 +28,7 @@ import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for nodes. A node shares the version of its cluster.
- */
+/** REST endpoints for nodes. A node shares the version of its cluster. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -54,7 +52,9 @@ public class NodesResource {
   @Operation(
       summary = "Add a node to a cluster",
       description = "Tests the connection to the server first, unless check=false.")
-  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
+  @APIResponse(
+      responseCode = "201",
+      description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(
       @PathParam("cluster") String cluster,
@@ -80,7 +80,7 @@ public class NodesResource {
       summary = "Replace a node; requires its ETag in If-Match",
       description =
           "Tests changed connection settings first, unless check=false. If the password"
-+ " is omitted, the stored password is kept.")
+              + " is omitted, the stored password is kept.")
   @APIResponse(responseCode = "200", description = "The updated node")
   public Response replace(
       @PathParam("cluster") String cluster,
@@ -95,7 +95,8 @@ public class NodesResource {
 
   @DELETE
   @Path("clusters/{cluster}/nodes/{node}")
-  @Operation(summary = "Remove a node other than the primary from monitoring; its server is not changed")
+  @Operation(
+      summary = "Remove a node other than the primary from monitoring; its server is not changed")
   @APIResponse(responseCode = "204", description = "Deleted")
   @APIResponse(responseCode = "409", ref = "Problem")
   public void delete(

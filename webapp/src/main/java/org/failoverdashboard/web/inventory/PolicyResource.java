@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.edits.Stored;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for the failover policy of a cluster.
- */
+/** REST endpoints for the failover policy of a cluster. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)

@@ -29,9 +29,7 @@ import org.failoverdashboard.web.rest.Page;
 import org.failoverdashboard.web.rest.PageQuery;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for regions.
- */
+/** REST endpoints for regions. */
 @Path("/")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -59,7 +57,9 @@ public class RegionsResource {
   @POST
   @Path("regions")
   @Operation(summary = "Create a region")
-  @APIResponse(responseCode = "201", description = "Created; Location contains the URL and ETag the version")
+  @APIResponse(
+      responseCode = "201",
+      description = "Created; Location contains the URL and ETag the version")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response create(RegionForm form) {
     edits.write(new InventoryEdit.CreateRegion(Edits.required(form)));

@@ -14,9 +14,7 @@ import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 import org.failoverdashboard.regions.api.postgres.NodeRight;
 import org.failoverdashboard.regions.api.postgres.NodeRights;
 
-/**
- * The REST endpoint that checks the PostgreSQL privileges of Failover Dashboard on a node.
- */
+/** The REST endpoint that checks the PostgreSQL privileges of Failover Dashboard on a node. */
 @Path("/")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Inventory")
@@ -37,7 +35,7 @@ public class RightsResource {
       summary = "Check the PostgreSQL privileges of Failover Dashboard on a node",
       description =
           "Queries the server as the user configured in the inventory. Each missing"
-+ " privilege is returned with its purpose and the statement that grants it.")
+              + " privilege is returned with its purpose and the statement that grants it.")
   @APIResponse(responseCode = "200", description = "Each privilege and whether it is granted")
   public Rights rights(@PathParam("cluster") String cluster, @PathParam("node") String node) {
     return new Rights(rights.of(cluster, node));

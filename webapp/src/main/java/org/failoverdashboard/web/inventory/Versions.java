@@ -42,7 +42,8 @@ final class Versions {
     Matcher tag = TAG.matcher(text.strip());
     if (!tag.matches()) {
       throw new InvalidInputException(
-          "If-Match", "must be the ETag of an earlier response, such as \"7\", or * for any version");
+          "If-Match",
+          "must be the ETag of an earlier response, such as \"7\", or * for any version");
     }
     return Long.parseLong(tag.group(1));
   }

@@ -8,9 +8,7 @@ import jakarta.ws.rs.ext.ReaderInterceptorContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 
-/**
- * Rejects request bodies larger than {@value #MOST_BYTES} bytes.
- */
+/** Rejects request bodies larger than {@value #MOST_BYTES} bytes. */
 @Provider
 public class BodyLimit implements ReaderInterceptor {
   /** An inventory of some thousand nodes fits. */

@@ -16,7 +16,8 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 
 /**
- * Produces the shared JSON mapper. It uses snake case and ISO-8601 times in UTC, and writes nulls. It rejects unknown or duplicate properties and mismatched types.
+ * Produces the shared JSON mapper. It uses snake case and ISO-8601 times in UTC, and writes nulls.
+ * It rejects unknown or duplicate properties and mismatched types.
  */
 @ApplicationScoped
 public class Json {

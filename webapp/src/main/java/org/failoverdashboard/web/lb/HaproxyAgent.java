@@ -37,13 +37,11 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers HAProxy's agent checks: which server takes writes, or reads.
+ * Serves HAProxy agent checks, which select the servers for writes and reads.
  *
- * <p>Of an agent HAProxy believes only what it says: one that is away, or closes without a word,
- * changes nothing (HAProxy configuration manual, 5.2, {@code agent-check}). So sessions to healthy
- * databases outlive this program, where a health check that it does not answer cuts them.
- *
- * <p>Invariant: nothing is said of which this observer is not sure.
+ * <p>HAProxy keeps a server's state when the agent does not reply (HAProxy configuration manual,
+ * 5.2, {@code agent-check}). Database sessions therefore survive an outage of Failover Dashboard,
+ * unlike with a health check. The agent replies only when this instance is certain.
  */
 @Singleton
 @Startup
@@ -103,8 +101,9 @@ public class HaproxyAgent {
         if (!told) {
           LOG.log(
               Level.WARNING,
-              "Agent checks of HAProxy are not answered yet: port {0} of {1} cannot be used ({2})."
-                  + " It is tried again. FAILOVER_AGENT_PORT names another one, 0 none.",
+              "Cannot listen for HAProxy agent checks on port {0} of {1} ({2})."
+                  + " Retrying. Set FAILOVER_AGENT_PORT to another port, or to 0 to disable"
+                  + " the agent.",
               Integer.toString(port),
               host,
               taken.getMessage());
@@ -151,7 +150,10 @@ public class HaproxyAgent {
           asking.close();
         }
       } catch (IOException gone) {
-        LOG.log(Level.DEBUG, "One that asked is gone, or the program ends", gone);
+        LOG.log(
+            Level.DEBUG,
+            "Cannot accept an agent check: the client disconnected or the listener was closed",
+            gone);
       }
     }
   }
@@ -164,7 +166,7 @@ public class HaproxyAgent {
         asking.getOutputStream().write((answer.get() + "\n").getBytes(StandardCharsets.US_ASCII));
       }
     } catch (IOException tooLate) {
-      LOG.log(Level.DEBUG, "One that asked did not wait for its answer", tooLate);
+      LOG.log(Level.DEBUG, "An agent check timed out or the client disconnected", tooLate);
     } finally {
       places.release();
     }
@@ -241,7 +243,7 @@ public class HaproxyAgent {
     try {
       socket.close();
     } catch (IOException closed) {
-      LOG.log(Level.DEBUG, "Closed already", closed);
+      LOG.log(Level.DEBUG, "Cannot close the agent socket", closed);
     }
   }
 }

@@ -18,9 +18,10 @@ import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 
 /**
- * {@code /lb/v1/clusters/{name}/nodes/{node}/primary|replica|any}: 200 or 503, without signing in
- * and from memory alone. A servlet rather than a REST resource because load balancers ask with any
- * of GET, HEAD and OPTIONS, several times a second for each node.
+ * Serves load balancer health checks at {@code
+ * /lb/v1/clusters/{name}/nodes/{node}/primary|replica|any}. It returns 200 or 503 from memory,
+ * without authentication. It is a servlet because load balancers use GET, HEAD or OPTIONS several
+ * times per second and node.
  */
 @WebServlet(urlPatterns = "/lb/v1/*", loadOnStartup = 2)
 public class LoadBalancerServlet extends HttpServlet {
@@ -29,18 +30,18 @@ public class LoadBalancerServlet extends HttpServlet {
   private static final Set<String> METHODS = Set.of("GET", "HEAD", "OPTIONS");
 
   private static final Problem METHOD =
-      Problem.of("method-not-allowed", 405, "Only asked, never told", "Use GET, HEAD or OPTIONS.");
+      Problem.of("method-not-allowed", 405, "Method not allowed", "Use GET, HEAD or OPTIONS.");
   private static final String LAG_FORM =
       "must be a whole number, 0 or more, with a unit: 500ms, 10s, 5min, 64kB or 16MB";
   private static final Problem LAG =
-      Problem.of("invalid-input", 400, "The input cannot be taken", "max_lag " + LAG_FORM)
+      Problem.of("invalid-input", 400, "Invalid input", "max_lag " + LAG_FORM)
           .with(List.of(new Violation("max_lag", LAG_FORM)));
   private static final Problem ADDRESS =
       Problem.of(
           "not-found",
           404,
-          "No such cluster, node or question",
-          "Ask /lb/v1/clusters/{cluster}/nodes/{node}/primary, /replica?max_lag=10s or /any.");
+          "Unknown cluster, node or check",
+          "Use /lb/v1/clusters/{cluster}/nodes/{node}/primary, /replica?max_lag=10s or" + " /any.");
 
   @Inject private transient LiveState live;
   @Inject private transient ProblemWriter problems;

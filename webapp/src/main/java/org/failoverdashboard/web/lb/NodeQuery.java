@@ -10,7 +10,7 @@ import org.failoverdashboard.monitoring.api.views.LiveState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.jspecify.annotations.Nullable;
 
-/** What a load balancer asks about a node, whichever way it asks. */
+/** A load balancer's check of one node, received over HTTP or the agent protocol. */
 record NodeQuery(ClusterView cluster, NodeView node, Question question) {
 
   /**

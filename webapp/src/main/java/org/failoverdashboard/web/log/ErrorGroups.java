@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Groups and counts logged errors by cause. It keeps at most {@value #MOST} groups and evicts the least recently seen.
+ * Groups and counts logged errors by cause. It keeps at most {@value #MOST} groups and evicts the
+ * least recently seen.
  */
 public final class ErrorGroups {
   static final int MOST = 200;

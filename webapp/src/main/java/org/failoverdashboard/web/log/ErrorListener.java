@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the errors that are written to the log.
- * <p>It is a CDI extension because EJB singletons log configuration errors before ordinary beans receive the startup event.
+ *
+ * <p>It is a CDI extension because EJB singletons log configuration errors before ordinary beans
+ * receive the startup event.
  */
 public class ErrorListener implements Extension {
   private static final Logger ALL = Logger.getLogger("");

@@ -16,9 +16,7 @@ import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
-/**
- * The REST endpoint for the errors that this instance has logged since startup.
- */
+/** The REST endpoint for the errors that this instance has logged since startup. */
 @Path("errors")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "Live state")
@@ -39,8 +37,9 @@ public class ErrorsResource {
   @GET
   @Operation(
       summary = "List the errors of this instance since startup, grouped by cause",
-      description = "Returns at most 200 groups, most recent first. Each instance reports only its"
-+ " own errors.")
+      description =
+          "Returns at most 200 groups, most recent first. Each instance reports only its"
+              + " own errors.")
   @APIResponse(responseCode = "200", description = "The error groups")
   public List<ErrorGroups.Group> getAll() {
     return listener.groups();

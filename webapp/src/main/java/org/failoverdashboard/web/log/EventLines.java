@@ -14,7 +14,8 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Writes domain events to the log with their IDs, so that log lines and events can be correlated. Each instance also logs the events of other instances.
+ * Writes domain events to the log with their IDs, so that log lines and events can be correlated.
+ * Each instance also logs the events of other instances.
  */
 @ApplicationScoped
 class EventLines {

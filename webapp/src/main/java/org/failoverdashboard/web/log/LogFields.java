@@ -5,7 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Adds context fields such as {@code ext_request} and {@code ext_cluster} to JSON log records. Plain-text logs omit them (Open Liberty, "LogRecordContext").
+ * Adds context fields such as {@code ext_request} and {@code ext_cluster} to JSON log records.
+ * Plain-text logs omit them (Open Liberty, "LogRecordContext").
  */
 public final class LogFields {
   /** A piece of work. */

@@ -9,9 +9,7 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/**
- * Logs the unknown settings, such as misspelled names, that the launcher found.
- */
+/** Logs the unknown settings, such as misspelled names, that the launcher found. */
 @ApplicationScoped
 class UnreadSettings {
   private static final Logger LOG = System.getLogger(UnreadSettings.class.getName());

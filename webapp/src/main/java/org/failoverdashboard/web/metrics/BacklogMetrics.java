@@ -8,9 +8,7 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.history.api.charts.SampleBacklog;
 import org.failoverdashboard.history.api.events.EventBacklog;
 
-/**
- * Exports metrics for pending and dropped events and samples.
- */
+/** Exports metrics for pending and dropped events and samples. */
 @ApplicationScoped
 class BacklogMetrics {
   void register(
@@ -19,7 +17,8 @@ class BacklogMetrics {
       EventBacklog events,
       SampleBacklog samples) {
     registry.gauge(
-        described("failover_events_waiting", "Events waiting to be written to the control database"),
+        described(
+            "failover_events_waiting", "Events waiting to be written to the control database"),
         events,
         now -> now.status().waiting());
     registry.gauge(
@@ -27,7 +26,8 @@ class BacklogMetrics {
         events,
         now -> now.status().lost());
     registry.gauge(
-        described("failover_samples_waiting", "Samples waiting to be written to the control database"),
+        described(
+            "failover_samples_waiting", "Samples waiting to be written to the control database"),
         samples,
         now -> now.status().waiting());
     registry.gauge(

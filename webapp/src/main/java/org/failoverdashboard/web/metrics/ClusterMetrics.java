@@ -32,7 +32,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exports gauges for each cluster and node. Unknown values are NaN, so they do not trigger Prometheus threshold alerts.
+ * Exports gauges for each cluster and node. Unknown values are NaN, so they do not trigger
+ * Prometheus threshold alerts.
  */
 @ApplicationScoped
 class ClusterMetrics {

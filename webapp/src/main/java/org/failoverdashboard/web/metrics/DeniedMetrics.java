@@ -16,9 +16,7 @@ import org.eclipse.microprofile.metrics.Tag;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.web.security.AccessEvents.Rejection;
 
-/**
- * Counts denied access attempts by kind. Every counter exists from startup.
- */
+/** Counts denied access attempts by kind. Every counter exists from startup. */
 @ApplicationScoped
 public class DeniedMetrics {
   /** What was wrong with an attempt. */

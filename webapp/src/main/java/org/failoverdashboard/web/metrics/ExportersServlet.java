@@ -21,7 +21,8 @@ import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.ProblemWriter;
 
 /**
- * Serves Prometheus HTTP service discovery for the exporters of all nodes. Each exporter is assumed to run on its node's host, on a common port.
+ * Serves Prometheus HTTP service discovery for the exporters of all nodes. Each exporter is assumed
+ * to run on its node's host, on a common port.
  */
 @WebServlet("/sd/v1/prometheus")
 public class ExportersServlet extends HttpServlet {

@@ -23,9 +23,7 @@ import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
-/**
- * Exports fleet-wide metrics for nodes, clusters, incidents and dependencies.
- */
+/** Exports fleet-wide metrics for nodes, clusters, incidents and dependencies. */
 @ApplicationScoped
 public class FleetMetrics {
   @Inject private MetricRegistry registry;
@@ -78,7 +76,9 @@ public class FleetMetrics {
         it -> it.all().stream().filter(Readiness::ready).count());
     for (String check : readying.checks()) {
       registry.gauge(
-          metadata("failover_readiness_findings", "Findings of this readiness check; see docs/readiness.md"),
+          metadata(
+              "failover_readiness_findings",
+              "Findings of this readiness check; see docs/readiness.md"),
           readying,
           it -> findings(it, check),
           new Tag("check", check));

@@ -24,7 +24,8 @@ import org.failoverdashboard.history.api.incidents.IncidentChanged;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Exports the count and duration of write outages by kind and outcome. Every instance counts all incidents, so do not sum across instances.
+ * Exports the count and duration of write outages by kind and outcome. Every instance counts all
+ * incidents, so do not sum across instances.
  */
 @ApplicationScoped
 class OutageMetrics {

@@ -20,7 +20,7 @@ import org.failoverdashboard.monitoring.api.observations.Observation;
 import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 
-/** How many probes were answered and how fast, and how the others failed. */
+/** Exports metrics for probe latency and probe failures. */
 @ApplicationScoped
 public class ProbeMetrics {
   private final Map<NodeId, Long> counted = new ConcurrentHashMap<>();
@@ -40,7 +40,7 @@ public class ProbeMetrics {
           registry.counter(
               Metadata.builder()
                   .withName("failover_probe_failures_total")
-                  .withDescription("Probes that were not answered")
+                  .withDescription("Failed probes")
                   .build(),
               new Tag("kind", kind.name().toLowerCase(Locale.ROOT))));
     }
@@ -48,7 +48,7 @@ public class ProbeMetrics {
         registry.timer(
             Metadata.builder()
                 .withName("failover_probe")
-                .withDescription("Round trips of answered probes")
+                .withDescription("Round-trip time of successful probes")
                 .build());
   }
 

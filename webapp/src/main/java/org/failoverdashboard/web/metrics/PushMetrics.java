@@ -9,9 +9,7 @@ import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.MetricUnits;
 import org.eclipse.microprofile.metrics.Timer;
 
-/**
- * Exports metrics for WebSocket sessions and push latency.
- */
+/** Exports metrics for WebSocket sessions and push latency. */
 @ApplicationScoped
 public class PushMetrics {
   private final AtomicInteger sessions = new AtomicInteger();
@@ -37,7 +35,7 @@ public class PushMetrics {
                 .withUnit(MetricUnits.SECONDS)
                 .withDescription(
                     "Time from detecting a change to sending it to a browser, sampled"
-+ " every 16th frame")
+                        + " every 16th frame")
                 .build());
   }
 

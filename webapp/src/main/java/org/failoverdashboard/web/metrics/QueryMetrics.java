@@ -9,9 +9,7 @@ import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.failoverdashboard.regions.api.edits.QueryCounts;
 
-/**
- * Exports the hits, misses and size of the query cache.
- */
+/** Exports the hits, misses and size of the query cache. */
 @ApplicationScoped
 public class QueryMetrics {
   @Inject private MetricRegistry registry;

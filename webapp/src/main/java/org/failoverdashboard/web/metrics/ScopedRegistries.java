@@ -16,7 +16,9 @@ import org.eclipse.microprofile.metrics.annotation.RegistryScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up metric registries by a scope name chosen at run time. Registration scans the whole registry: 22,000 metrics take minutes in one registry and three seconds in a thousand. All scopes appear at /metrics.
+ * Looks up metric registries by a scope name chosen at run time. Registration scans the whole
+ * registry: 22,000 metrics take minutes in one registry and three seconds in a thousand. All scopes
+ * appear at /metrics.
  */
 @ApplicationScoped
 class ScopedRegistries {

@@ -23,7 +23,9 @@ import org.failoverdashboard.history.api.events.EventBacklog;
 import org.failoverdashboard.regions.api.edits.QueryCounts;
 
 /**
- * Periodically copies totals into MicroProfile counters, which can only be incremented. It runs more often than Prometheus scrapes. A counter's name without {@code _total} must differ from all gauge names, or Prometheus treats both as one family.
+ * Periodically copies totals into MicroProfile counters, which can only be incremented. It runs
+ * more often than Prometheus scrapes. A counter's name without {@code _total} must differ from all
+ * gauge names, or Prometheus treats both as one family.
  */
 @Singleton
 @Startup

@@ -13,7 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Renders errors that no other handler caught. It replaces Liberty's error page, which exposes class names and source locations.
+ * Renders errors that no other handler caught. It replaces Liberty's error page, which exposes
+ * class names and source locations.
  */
 @WebServlet("/failed")
 public class ErrorDocument extends HttpServlet {

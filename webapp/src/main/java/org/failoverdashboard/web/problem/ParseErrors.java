@@ -14,7 +14,8 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts JSON and YAML parse errors to validation messages. The parser's own text is not used, because it may quote a password.
+ * Converts JSON and YAML parse errors to validation messages. The parser's own text is not used,
+ * because it may quote a password.
  */
 final class ParseErrors {
   private ParseErrors() {}
@@ -65,9 +66,7 @@ final class ParseErrors {
     boolean twice = String.valueOf(failure.getOriginalMessage()).contains("Duplicate field");
     return twice
         ? "occurs twice in the same object; remove one"
-        : "cannot be read"
-            + format(failure)
-            + ": check the syntax and the Content-Type header";
+        : "cannot be read" + format(failure) + ": check the syntax and the Content-Type header";
   }
 
   /** As what it was read: YAML that was sent as JSON may be right in itself. */

@@ -6,6 +6,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 
 /**
  * An RFC 9457 problem document that describes a failed request.
+ *
  * @param type a stable identifier, such as {@code urn:failover:problem:invalid-input}
  * @param detail a human-readable explanation
  * @param instance the request path

@@ -7,9 +7,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
-/**
- * Writes problem responses from servlets and filters, outside JAX-RS.
- */
+/** Writes problem responses from servlets and filters, outside JAX-RS. */
 @ApplicationScoped
 public class ProblemWriter {
   @Inject private ObjectMapper json;

@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.errors.StaleVersionException;
 import org.failoverdashboard.regions.api.secrets.MissingSecretException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps exceptions to problem documents.
- */
+/** Maps exceptions to problem documents. */
 public final class Problems {
   private static final int AWAY = 503;
   private static final int DEEPEST = 20;
@@ -84,7 +82,8 @@ public final class Problems {
 
   /** Whoever asks has to wait: {@code Retry-After} says how long. */
   public static Problem tooMany(String detail) {
-    return Problem.of("too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
+    return Problem.of(
+        "too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
   }
 
   /** Something was done, and nobody can vouch for the record of it. */
@@ -94,8 +93,8 @@ public final class Problems {
         503,
         "Completed, but not yet recorded durably",
         "The request was executed, but its events could not be written to the control"
-+ " database or the disk journal. Check the current state before you repeat the"
-+ " request.");
+            + " database or the disk journal. Check the current state before you repeat the"
+            + " request.");
   }
 
   /** What was thrown while a body was read comes wrapped. */
@@ -133,15 +132,17 @@ public final class Problems {
   private static Optional<String> advice(int status) {
     return switch (status) {
       case 405 ->
-          Optional.of("This URL does not support the method. The Allow header lists the supported"
-+ " methods.");
+          Optional.of(
+              "This URL does not support the method. The Allow header lists the supported"
+                  + " methods.");
       case 406 ->
-          Optional.of("The response is not available in any media type listed in the Accept header.");
+          Optional.of(
+              "The response is not available in any media type listed in the Accept header.");
       case 415 ->
           Optional.of(
               "The media type of the body is not supported. Send Content-Type:"
-+ " application/json. An inventory can also be application/yaml, and a"
-+ " server list text/csv.");
+                  + " application/json. An inventory can also be application/yaml, and a"
+                  + " server list text/csv.");
       default -> Optional.empty();
     };
   }

@@ -1,8 +1,6 @@
 package org.failoverdashboard.web.problem;
 
-/**
- * Thrown when a sign-in attempt is throttled after too many wrong passwords.
- */
+/** Thrown when a sign-in attempt is throttled after too many wrong passwords. */
 public final class TooManyAttemptsException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

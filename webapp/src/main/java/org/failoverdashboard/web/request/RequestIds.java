@@ -15,7 +15,8 @@ import org.failoverdashboard.web.log.LogFields;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns an ID to each request, or keeps the caller's ID. The ID appears in the response, in events and in log records.
+ * Assigns an ID to each request, or keeps the caller's ID. The ID appears in the response, in
+ * events and in log records.
  */
 public class RequestIds extends HttpFilter {
   static final String HEADER = "X-Request-Id";

@@ -22,14 +22,18 @@ import org.failoverdashboard.web.problem.Problem;
             version = "1",
             description =
                 "Monitoring and automated failover for PostgreSQL across regions. Times"
-+ " are ISO-8601 in UTC, IDs are UUIDv7, and errors are problem documents"
-+ " (RFC 9457)."),
+                    + " are ISO-8601 in UTC, IDs are UUIDv7, and errors are problem documents"
+                    + " (RFC 9457)."),
     tags = {
       @Tag(name = "Inventory", description = "Regions, clusters, nodes and policies"),
       @Tag(name = "Live state", description = "The current state as seen by this instance"),
       @Tag(name = "Alerts", description = "Alerts, notification channels, routes and silences"),
-      @Tag(name = "Act", description = "Failover, switchover and other operations, and their previews"),
-      @Tag(name = "Simulate", description = "Simulated faults for training; they affect servers only in a lab"),
+      @Tag(
+          name = "Act",
+          description = "Failover, switchover and other operations, and their previews"),
+      @Tag(
+          name = "Simulate",
+          description = "Simulated faults for training; they affect servers only in a lab"),
       @Tag(name = "History", description = "Events, incidents, charts and the audit log"),
       @Tag(name = "Access", description = "Users, roles, API keys and sessions")
     },

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST representation of a chart.
+ *
  * @param observer the instance that took the samples; null if the node was never sampled
  * @param level the coarsest resolution used: {@code raw}, {@code minute} or {@code hour}
  * @param stepMs the interval that one point covers

@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The REST endpoint for a node's metrics over time.
- */
+/** The REST endpoint for a node's metrics over time. */
 @Path("clusters/{cluster}/nodes/{node}/samples")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -38,13 +36,14 @@ public class ChartsResource {
       summary = "Get the lag, latency, availability and WAL rate of a node over time",
       description =
           "Downsamples to at most the requested number of points. Minimum and maximum"
-+ " are exact, so spikes are preserved. Intervals without samples have no"
-+ " point.")
+              + " are exact, so spikes are preserved. Intervals without samples have no"
+              + " point.")
   @APIResponse(responseCode = "200", description = "The points in chronological order")
   public ChartItem samples(
       @PathParam("cluster") String cluster,
       @PathParam("node") String node,
-      @Parameter(description = "The instance that took the samples. Default: this instance") @QueryParam("observer")
+      @Parameter(description = "The instance that took the samples. Default: this instance")
+          @QueryParam("observer")
           @Nullable String observer,
       @BeanParam RangeQuery range) {
     Node found = node(cluster, node);

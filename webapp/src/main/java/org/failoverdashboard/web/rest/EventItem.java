@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The REST representation of an event.
+ *
  * @param position the global position
  * @param version the position in its stream, from 1
  * @param cause the ID of the causing event, if known

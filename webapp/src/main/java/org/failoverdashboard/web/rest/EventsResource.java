@@ -26,9 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The REST endpoint for the event log.
- */
+/** The REST endpoint for the event log. */
 @Path("events")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -44,8 +42,9 @@ public class EventsResource {
   @GET
   @Operation(
       summary = "List events, newest first",
-      description = "The view:NAME streams store point-in-time views and are returned only when"
-+ " requested by name.")
+      description =
+          "The view:NAME streams store point-in-time views and are returned only when"
+              + " requested by name.")
   @APIResponse(responseCode = "200", description = "A page of events")
   @APIResponse(responseCode = "404", ref = "Problem")
   public Page<EventItem> events(
@@ -55,7 +54,7 @@ public class EventsResource {
       @Parameter(
               description =
                   "Filter by the ID of a request (its X-Request-Id response header),"
-+ " operation or incident")
+                      + " operation or incident")
           @QueryParam("correlation")
           @Nullable String correlation,
       @BeanParam PageQuery page) {

@@ -26,9 +26,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for incident reports, acknowledgements, notes and follow-ups.
- */
+/** REST endpoints for incident reports, acknowledgements, notes and follow-ups. */
 @Path("incidents")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -102,8 +100,8 @@ public class IncidentReportResource {
       summary = "Get the report of an incident",
       description =
           "Contains the phases with RTO and RPO, decisions with votes and vetoes,"
-+ " failover steps, node lag, user actions, notes and follow-ups. The page"
-+ " /incidents/{id}/report is a printable version.")
+              + " failover steps, node lag, user actions, notes and follow-ups. The page"
+              + " /incidents/{id}/report is a printable version.")
   @APIResponse(responseCode = "200", description = "The report")
   public ReportItem report(@PathParam("id") String id) {
     UUID incident = incident(id);
@@ -120,7 +118,7 @@ public class IncidentReportResource {
       summary = "Acknowledge an incident",
       description =
           "Assigns the incident to the caller, replacing any previous assignee. Other"
-+ " users see the assignment.")
+              + " users see the assignment.")
   @APIResponse(responseCode = "204", description = "Acknowledged")
   public void take(@PathParam("id") String id) {
     notes.take(incident(id), caller.actor());

@@ -18,9 +18,7 @@ import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.history.api.incidents.Incidents;
 import org.failoverdashboard.web.access.Caller;
 
-/**
- * REST endpoints to list and read incidents.
- */
+/** REST endpoints to list and read incidents. */
 @Path("incidents")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")

@@ -22,7 +22,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rejects unknown query parameters and malformed boolean or integer values. JAX-RS would execute a request with {@code dryrun=true} or {@code dry_run=yes}, and return 404 for a malformed number (Jakarta RESTful Web Services 3.1, 3.2).
+ * Rejects unknown query parameters and malformed boolean or integer values. JAX-RS would execute a
+ * request with {@code dryrun=true} or {@code dry_run=yes}, and return 404 for a malformed number
+ * (Jakarta RESTful Web Services 3.1, 3.2).
  */
 @Provider
 @Priority(Priorities.USER)

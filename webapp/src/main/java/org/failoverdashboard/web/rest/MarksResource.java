@@ -20,9 +20,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * The REST endpoint for a cluster's chart annotations.
- */
+/** The REST endpoint for a cluster's chart annotations. */
 @Path("clusters/{cluster}/marks")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -61,8 +59,8 @@ public class MarksResource {
       summary = "Get the chart annotations and lagging standbys of a cluster",
       description =
           "Returns the latest 100 failovers, switchovers, pauses, maintenance changes"
-+ " and restarts in the range. Each currently lagging standby is listed with"
-+ " the minute in which its lag began, according to the stored samples.")
+              + " and restarts in the range. Each currently lagging standby is listed with"
+              + " the minute in which its lag began, according to the stored samples.")
   @APIResponse(responseCode = "200", description = "Annotations in chronological order")
   public MarksItem marks(@PathParam("cluster") String name, @BeanParam RangeQuery range) {
     Cluster cluster =

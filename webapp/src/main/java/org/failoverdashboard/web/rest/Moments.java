@@ -6,9 +6,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 
-/**
- * Parses and validates ISO-8601 timestamps in requests.
- */
+/** Parses and validates ISO-8601 timestamps in requests. */
 public final class Moments {
   private static final Instant LATEST = Instant.parse("2200-01-01T00:00:00Z");
 

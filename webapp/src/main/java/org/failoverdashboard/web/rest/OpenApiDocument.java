@@ -8,9 +8,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 
-/**
- * Serves the generated OpenAPI document at {@code /openapi}, as YAML or JSON.
- */
+/** Serves the generated OpenAPI document at {@code /openapi}, as YAML or JSON. */
 @WebServlet(urlPatterns = "/openapi")
 public class OpenApiDocument extends HttpServlet {
   private static final long serialVersionUID = 1;

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One page of a cursor-paginated list.
+ *
  * @param nextCursor null on the last page
  */
 public record Page<T>(List<T> items, @Nullable String nextCursor) {

@@ -13,7 +13,8 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pagination query parameters. They are parsed here so that invalid values get a descriptive 400 response.
+ * Pagination query parameters. They are parsed here so that invalid values get a descriptive 400
+ * response.
  */
 public class PageQuery {
   static final int MAX_LIMIT = 1_000;

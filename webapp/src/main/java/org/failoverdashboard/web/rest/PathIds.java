@@ -3,9 +3,7 @@ package org.failoverdashboard.web.rest;
 import java.util.UUID;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 
-/**
- * Parses UUID path parameters.
- */
+/** Parses UUID path parameters. */
 public final class PathIds {
   private PathIds() {}
 

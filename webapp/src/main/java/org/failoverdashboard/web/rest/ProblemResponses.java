@@ -11,7 +11,8 @@ import org.eclipse.microprofile.openapi.models.parameters.Parameter;
 import org.eclipse.microprofile.openapi.models.responses.APIResponses;
 
 /**
- * Adds the common error responses to every operation in the OpenAPI document. It runs during the build; see {@code openapi.properties}.
+ * Adds the common error responses to every operation in the OpenAPI document. It runs during the
+ * build; see {@code openapi.properties}.
  */
 public final class ProblemResponses implements OASFilter {
   @Override

@@ -12,7 +12,8 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time range and resolution parameters of a chart. They are parsed here so that invalid values get a descriptive 400 response.
+ * The time range and resolution parameters of a chart. They are parsed here so that invalid values
+ * get a descriptive 400 response.
  */
 public class RangeQuery {
   private static final Duration DEFAULT = Duration.ofHours(1);

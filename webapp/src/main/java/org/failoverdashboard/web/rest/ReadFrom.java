@@ -6,9 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/**
- * Marks endpoints that may use the read replica; see {@link ReadFromHeader}.
- */
+/** Marks endpoints that may use the read replica; see {@link ReadFromHeader}. */
 @NameBinding
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

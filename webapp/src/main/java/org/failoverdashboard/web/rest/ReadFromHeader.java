@@ -9,7 +9,8 @@ import org.failoverdashboard.history.api.incidents.ReportSource;
 import org.failoverdashboard.history.api.incidents.ReportSource.Place;
 
 /**
- * Adds a response header with the data source and its lag: {@code Failover-Read-From: replica; behind-ms=240} or {@code primary}. It is omitted if no replica is configured.
+ * Adds a response header with the data source and its lag: {@code Failover-Read-From: replica;
+ * behind-ms=240} or {@code primary}. It is omitted if no replica is configured.
  */
 @Provider
 @ReadFrom

@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The REST endpoint for cluster reliability statistics.
- */
+/** The REST endpoint for cluster reliability statistics. */
 @Path("reliability")
 @Produces(MediaType.APPLICATION_JSON)
 @Tag(name = "History")
@@ -41,12 +39,11 @@ public class ReliabilityResource {
 
   @GET
   @Operation(
-      summary =
-          "Get the availability, error budget, MTTR, RTO and RPO of each cluster",
+      summary = "Get the availability, error budget, MTTR, RTO and RPO of each cluster",
       description =
           "Computed from incidents. A cluster counts as unavailable from the first"
-+ " suspected failure until a write is acknowledged, and while a switchover"
-+ " blocks writes.")
+              + " suspected failure until a write is acknowledged, and while a switchover"
+              + " blocks writes.")
   @APIResponse(responseCode = "200", description = "Every cluster, by name")
   public Reliability reliability(
       @Parameter(description = "ISO-8601. Default: 30 days before `to`") @QueryParam("from")
@@ -56,7 +53,7 @@ public class ReliabilityResource {
       @Parameter(
               description =
                   "Availability objective in percent for all clusters. Default: the"
-+ " objective in each cluster's policy")
+                      + " objective in each cluster's policy")
           @QueryParam("objective")
           @Nullable String objective) {
     Instant now = time.now();

@@ -15,7 +15,8 @@ import org.failoverdashboard.web.problem.Problem;
 import org.failoverdashboard.web.problem.Problems;
 
 /**
- * Delays the success response to a modifying request until its events are durable. A confirmed change therefore appears in history even after a crash.
+ * Delays the success response to a modifying request until its events are durable. A confirmed
+ * change therefore appears in history even after a crash.
  */
 @Provider
 public class SafeAnswers implements ContainerRequestFilter, ContainerResponseFilter {

@@ -5,9 +5,7 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import org.failoverdashboard.history.api.events.Durability;
 
-/**
- * Waits until the events of a request are stored or journaled.
- */
+/** Waits until the events of a request are stored or journaled. */
 @ApplicationScoped
 public class SafeRecords {
   /**

@@ -27,9 +27,7 @@ import org.failoverdashboard.web.live.status.SimulationItem;
 import org.failoverdashboard.web.rest.PathIds;
 import org.jspecify.annotations.Nullable;
 
-/**
- * REST endpoints for fault simulations. Faults are real in a lab and only displayed elsewhere.
- */
+/** REST endpoints for fault simulations. Faults are real in a lab and only displayed elsewhere. */
 @Path("simulations")
 @Consumes(MediaType.APPLICATION_JSON)
 @Produces(MediaType.APPLICATION_JSON)
@@ -67,8 +65,8 @@ public class SimulationsResource {
       summary = "Simulate a temporary fault of a node, a link or a region",
       description =
           "In a lab, the fault is injected into the lab network and can trigger a"
-+ " failover. Elsewhere it is only displayed, marked as simulated, and affects"
-+ " no decision. The simulation ends automatically.")
+              + " failover. Elsewhere it is only displayed, marked as simulated, and affects"
+              + " no decision. The simulation ends automatically.")
   @APIResponse(responseCode = "201", description = "Started; Location contains the URL")
   @APIResponse(responseCode = "409", ref = "Problem")
   public Response start(@Nullable SimulationForm form) {

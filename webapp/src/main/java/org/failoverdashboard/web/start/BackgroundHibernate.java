@@ -18,7 +18,9 @@ import org.hibernate.jpa.HibernatePersistenceProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Initializes Hibernate on a background thread, in parallel with CDI, which saves seconds at startup. {@code persistence.xml} names this provider. Calls to the factory block until it is ready.
+ * Initializes Hibernate on a background thread, in parallel with CDI, which saves seconds at
+ * startup. {@code persistence.xml} names this provider. Calls to the factory block until it is
+ * ready.
  */
 public final class BackgroundHibernate extends HibernatePersistenceProvider {
   private static final Logger LOG = System.getLogger(BackgroundHibernate.class.getName());

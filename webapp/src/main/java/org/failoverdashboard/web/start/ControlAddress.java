@@ -25,7 +25,9 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Discards pooled connections when the control database fails over. Connections survive a DNS or proxy change, so two instances could otherwise become leader on different servers. Every few seconds, a new connection checks whether the timeline has changed.
+ * Discards pooled connections when the control database fails over. Connections survive a DNS or
+ * proxy change, so two instances could otherwise become leader on different servers. Every few
+ * seconds, a new connection checks whether the timeline has changed.
  */
 @Singleton
 @Startup
@@ -92,8 +94,8 @@ public class ControlAddress {
         LOG.log(
             Level.WARNING,
             "The control database has failed over: its address now points to a server"
-+ " on timeline {0}. All connections to the previous server were discarded."
-+ " Make sure that it is stopped.",
+                + " on timeline {0}. All connections to the previous server were discarded."
+                + " Make sure that it is stopped.",
             Long.toString(Long.parseLong(now, 16)));
       }
       known = now == null ? before : now;

@@ -5,14 +5,13 @@ import java.lang.System.Logger.Level;
 import java.util.function.UnaryOperator;
 import org.failoverdashboard.regions.api.ControlDatabase;
 
-/**
- * Tracks the status of the control database and logs its changes.
- */
+/** Tracks the status of the control database and logs its changes. */
 @ApplicationScoped
 public class ControlDatabaseState implements ControlDatabase {
   private static final System.Logger LOG = System.getLogger(ControlDatabaseState.class.getName());
 
-  private static final Status ANSWERS = new Status(State.READY, "The control database is available.");
+  private static final Status ANSWERS =
+      new Status(State.READY, "The control database is available.");
 
   private volatile Status current =
       new Status(State.WAITING, "The control database has not been contacted yet.");

@@ -8,7 +8,9 @@ import javax.sql.DataSource;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Configures the control database after migration: runtime privileges, event retention, and space reserved for failovers on a full disk. It also logs whether privileges or only a trigger protect the event store.
+ * Configures the control database after migration: runtime privileges, event retention, and space
+ * reserved for failovers on a full disk. It also logs whether privileges or only a trigger protect
+ * the event store.
  */
 final class DailyWork {
   private static final Logger LOG = System.getLogger(DailyWork.class.getName());
@@ -49,7 +51,7 @@ final class DailyWork {
       LOG.log(
           Level.WARNING,
           "The event store is protected only by a trigger, because {0} owns it. Set"
-+ " FAILOVER_DB_OWNER_USER to a separate owner; see docs/history.md",
+              + " FAILOVER_DB_OWNER_USER to a separate owner; see docs/history.md",
           user);
     }
   }
@@ -71,7 +73,10 @@ final class DailyWork {
           "select make_room(200)",
           "vacuum cluster, failover, failover_step, open_incident, stray_fence, vote, lost_standby");
     } catch (SQLException full) {
-      LOG.log(Level.WARNING, "Cannot reserve space in the control database for recording failovers on a full disk", full);
+      LOG.log(
+          Level.WARNING,
+          "Cannot reserve space in the control database for recording failovers on a full disk",
+          full);
     }
   }
 }

@@ -12,7 +12,8 @@ import org.failoverdashboard.regions.api.inventory.Inventory.InventoryChanged;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains a marker file from which {@code LibertyServer} selects the JVM tuning at the next start. The JIT compilers must be chosen before the inventory can be read.
+ * Maintains a marker file from which {@code LibertyServer} selects the JVM tuning at the next
+ * start. The JIT compilers must be chosen before the inventory can be read.
  */
 @ApplicationScoped
 class FleetSize {
@@ -51,8 +52,8 @@ class FleetSize {
       LOG.log(
           Level.WARNING,
           "{0} servers are monitored, but this instance is tuned for up to {1}. Restart"
-+ " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
-+ " small.",
+              + " it to reduce CPU usage. A restart has no effect if FAILOVER_TUNING is"
+              + " small.",
           servers,
           MOST_SMALL);
     }
@@ -63,7 +64,10 @@ class FleetSize {
         Files.deleteIfExists(file);
       }
     } catch (IOException failed) {
-      LOG.log(Level.WARNING, "Cannot record the fleet size. The next start may use the wrong JVM tuning.", failed);
+      LOG.log(
+          Level.WARNING,
+          "Cannot record the fleet size. The next start may use the wrong JVM tuning.",
+          failed);
     }
   }
 }

@@ -6,9 +6,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The columns of a server list and their accepted header names.
- */
+/** The columns of a server list and their accepted header names. */
 enum Column {
   CLUSTER("cluster name", "replication group", "group"),
   NODE("name", "node name", "server", "server name", "instance"),

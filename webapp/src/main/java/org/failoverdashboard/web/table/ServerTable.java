@@ -26,7 +26,9 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server list parsed from a spreadsheet export. Columns can be in any order, and rows above the header are ignored.
+ * A server list parsed from a spreadsheet export. Columns can be in any order, and rows above the
+ * header are ignored.
+ *
  * @param gaps empty cells that are invalid for a new node
  * @param lines the first source line of each inventory path
  */
@@ -100,7 +102,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
                 new InvalidInputException(
                     "",
                     "No header row was found. A server list needs the columns cluster"
-+ " and host. Valid columns: "
+                        + " and host. Valid columns: "
                         + Column.known()));
     List<Violation> wrong = new ArrayList<>();
     Map<String, List<NodeForm>> clusters = new LinkedHashMap<>();
@@ -119,7 +121,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
                 "(line "
                     + row.line()
                     + ") has more cells than the header row. Quote values that contain"
-+ " the separator, or add a remark column for notes"));
+                    + " the separator, or add a remark column for notes"));
       } else if (!row.isEmpty()) {
         Cells cells = new Cells(row, sheet.columns(), wrong);
         cells
@@ -296,7 +298,9 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
       Column column = Column.of(header).orElse(null);
       String line = "(line " + headers.line() + ") ";
       if (column == null && !header.isEmpty()) {
-        wrong.add(new Violation(header, line + "is not a known column; valid columns: " + Column.known()));
+        wrong.add(
+            new Violation(
+                header, line + "is not a known column; valid columns: " + Column.known()));
       } else if (column != null
           && columns.putIfAbsent(column, i) != null
           && column != Column.REMARK) {
@@ -421,9 +425,11 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
             "is not a valid address, was "
                 + host
                 + ". The spreadsheet may have converted it to a number. Format the column"
-+ " as text and enter the addresses again");
+                + " as text and enter the addresses again");
       } else if ((named == null || isHost) && called.matches("[0-9.]+|.*:.*")) {
-        wrong(Column.NODE, "is missing: " + called + " is an IP address, so no node name can be derived from it");
+        wrong(
+            Column.NODE,
+            "is missing: " + called + " is an IP address, so no node name can be derived from it");
       }
       return new NodeForm(
           called == null ? null : called.toLowerCase(Locale.ROOT).split("\\.", 2)[0],

@@ -18,9 +18,7 @@ import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.web.rest.EventItem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Posts events to an external webhook in their REST representation.
- */
+/** Posts events to an external webhook in their REST representation. */
 final class Webhook implements Subscriptions.Subscriber {
   private static final Logger LOG = System.getLogger(Webhook.class.getName());
   private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -54,7 +52,7 @@ final class Webhook implements Subscriptions.Subscriber {
         LOG.log(
             Level.ERROR,
             "The webhook rejected event {0} ({1}) with status {2}. The event is"
-+ " skipped. To notify users, add a channel on the Alerts page.",
+                + " skipped. To notify users, add a channel on the Alerts page.",
             event.event().id(),
             event.event().type(),
             status);

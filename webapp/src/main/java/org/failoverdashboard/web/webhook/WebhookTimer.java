@@ -26,9 +26,7 @@ import org.failoverdashboard.history.api.events.Subscriptions;
 import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.network.Authorities;
 
-/**
- * Periodically delivers selected events to the webhook, if one is configured.
- */
+/** Periodically delivers selected events to the webhook, if one is configured. */
 @Singleton
 @Startup
 @ConcurrencyManagement(ConcurrencyManagementType.BEAN)

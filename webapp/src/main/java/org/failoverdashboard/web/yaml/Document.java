@@ -13,7 +13,8 @@ import org.failoverdashboard.regions.api.edits.RegionForm;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An import or export document with the inventory and the alerting configuration. Omitted sections are null.
+ * An import or export document with the inventory and the alerting configuration. Omitted sections
+ * are null.
  */
 @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
 @Schema(name = "InventoryForm")

@@ -24,9 +24,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.regions.api.errors.InvalidInputException;
 import org.yaml.snakeyaml.LoaderOptions;
 
-/**
- * Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks.
- */
+/** Reads and writes the inventory as YAML. Aliases are rejected to prevent expansion attacks. */
 public final class InventoryYaml {
   private static final int DEEPEST = 20;
 
@@ -102,7 +100,10 @@ public final class InventoryYaml {
         if (parser.isCurrentAlias()) {
           int line = parser.currentTokenLocation().getLineNr();
           throw new InvalidInputException(
-              "", "(line " + line + ") uses a YAML alias, which is not supported; replace it with its value");
+              "",
+              "(line "
+                  + line
+                  + ") uses a YAML alias, which is not supported; replace it with its value");
         }
         if (token == JsonToken.VALUE_STRING
             && "password".equals(parser.currentName())
@@ -115,8 +116,8 @@ public final class InventoryYaml {
               "(line "
                   + line
                   + ") has a password in typographic quotes; use straight quotes instead,"
-+ " or add them around the value if the typographic quotes are part of"
-+ " the password");
+                  + " or add them around the value if the typographic quotes are part of"
+                  + " the password");
         }
       }
     }

@@ -5,9 +5,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Waits for conditions and verifies that they continue to hold.
- */
+/** Waits for conditions and verifies that they continue to hold. */
 public record Await(Time time) {
   public static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(50);

@@ -16,9 +16,7 @@ import org.failoverdashboard.embedded.ProgramSecrets;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Gives tests direct access to the fleet's control database, bypassing the proxies.
- */
+/** Gives tests direct access to the fleet's control database, bypassing the proxies. */
 final class ControlDatabase implements AutoCloseable {
   static final String NAME = "failover";
 

@@ -31,7 +31,10 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.Programs;
 
 /**
- * Three Liberty instances that share a control database and Redis. They monitor the synchronous cluster {@code orders}, whose policy requires two votes. They start concurrently on an empty database, which also tests the migration lock. All tests in a JVM share them and must leave them healthy.
+ * Three Liberty instances that share a control database and Redis. They monitor the synchronous
+ * cluster {@code orders}, whose policy requires two votes. They start concurrently on an empty
+ * database, which also tests the migration lock. All tests in a JVM share them and must leave them
+ * healthy.
  */
 final class Fleet {
   static final String ORDERS = "orders";

@@ -17,7 +17,8 @@ import org.failoverdashboard.regions.api.network.HostPort;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The network links of one instance. Each instance resolves the inventory's host names to its own proxies, so a fault can affect one instance alone.
+ * The network links of one instance. Each instance resolves the inventory's host names to its own
+ * proxies, so a fault can affect one instance alone.
  */
 final class FleetNetwork implements AutoCloseable {
   private final String address;

@@ -23,9 +23,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.failoverdashboard.web.page.Chromium;
 import org.failoverdashboard.web.page.Look;
 
-/**
- * One instance of the test fleet, with its own Liberty server and network links.
- */
+/** One instance of the test fleet, with its own Liberty server and network links. */
 final class FleetObserver implements AutoCloseable {
   private static final List<String> SMALL_AND_QUICK =
       List.of("-XX:TieredStopAtLevel=1", "-Xms128m", "-Xmx384m");

@@ -5,7 +5,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Blocks an instance before a chosen failover log write, using a trigger that waits for a lock. All earlier steps have completed by then.
+ * Blocks an instance before a chosen failover log write, using a trigger that waits for a lock. All
+ * earlier steps have completed by then.
  */
 final class Gate implements AutoCloseable {
   private static final int LOCK = 4_711;

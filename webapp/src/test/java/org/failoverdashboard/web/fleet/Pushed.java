@@ -11,9 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.failoverdashboard.web.Programs;
 
-/**
- * Collects the WebSocket messages that one instance sends.
- */
+/** Collects the WebSocket messages that one instance sends. */
 public final class Pushed implements WebSocket.Listener, AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
 

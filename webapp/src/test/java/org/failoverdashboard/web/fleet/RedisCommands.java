@@ -6,9 +6,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Sends inline commands directly to Redis, bypassing the proxies.
- */
+/** Sends inline commands directly to Redis, bypassing the proxies. */
 record RedisCommands(int port, String password) {
 
   /** What Redis answers to the command; only as far as it comes in one piece. */

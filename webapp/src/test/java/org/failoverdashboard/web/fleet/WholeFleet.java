@@ -2,9 +2,7 @@ package org.failoverdashboard.web.fleet;
 
 import org.junit.jupiter.api.AfterEach;
 
-/**
- * The base of tests that share the fleet and must leave it healthy.
- */
+/** The base of tests that share the fleet and must leave it healthy. */
 abstract class WholeFleet {
   final Fleet fleet = Fleet.get();
   final Await await = fleet.await();

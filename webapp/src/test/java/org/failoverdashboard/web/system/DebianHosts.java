@@ -16,9 +16,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.regions.api.time.SystemTime;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Three database hosts and one application host in separate namespaces; see debian-hosts.sh.
- */
+/** Three database hosts and one application host in separate namespaces; see debian-hosts.sh. */
 final class DebianHosts implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration POLL = Duration.ofMillis(200);

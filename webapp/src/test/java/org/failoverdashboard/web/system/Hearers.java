@@ -18,7 +18,8 @@ import java.util.Objects;
 import org.failoverdashboard.embedded.PortAllocator;
 
 /**
- * Receivers for every channel type: a real Alertmanager, a real mail server and fakes for hosted services. Other channels receive nothing meanwhile.
+ * Receivers for every channel type: a real Alertmanager, a real mail server and fakes for hosted
+ * services. Other channels receive nothing meanwhile.
  */
 final class Hearers implements AutoCloseable {
   /** Where each writes the headline, which begins with what has happened. */

@@ -23,9 +23,7 @@ import org.failoverdashboard.embedded.CertificateAuthority;
 import org.failoverdashboard.embedded.CertificateAuthority.ServerCertificate;
 import org.failoverdashboard.regions.api.time.SystemTime;
 
-/**
- * A webhook receiver that returns 204 or a configured status.
- */
+/** A webhook receiver that returns 204 or a configured status. */
 public final class Inbox implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int NO_CONTENT = 204;

@@ -9,7 +9,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A fake PostgreSQL 12 server that implements only the handshake (PostgreSQL manual, 54.2 "Message Flow").
+ * A fake PostgreSQL 12 server that implements only the handshake (PostgreSQL manual, 54.2 "Message
+ * Flow").
  */
 final class OldServer implements AutoCloseable {
   private static final int SSL_REQUEST = 80877103;

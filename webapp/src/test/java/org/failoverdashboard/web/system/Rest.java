@@ -12,9 +12,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.web.Programs;
 
-/**
- * A REST client that signs in as the administrator and returns raw responses.
- */
+/** A REST client that signs in as the administrator and returns raw responses. */
 public final class Rest {
   private static final JsonMapper JSON = new JsonMapper();
 

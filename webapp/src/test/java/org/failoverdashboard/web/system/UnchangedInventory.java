@@ -6,9 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/**
- * The base of tests that edit the inventory and must leave it unchanged.
- */
+/** The base of tests that edit the inventory and must leave it unchanged. */
 abstract class UnchangedInventory {
   static final String JSON = "application/json";
 

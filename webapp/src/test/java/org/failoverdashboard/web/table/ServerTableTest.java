@@ -106,14 +106,14 @@ class ServerTableTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "cluster,host,prot      | a,db1,5432    | (line 1) is not known here",
+        "cluster,host,prot      | a,db1,5432    | (line 1) is not a known column",
         "cluster,host,ip        | a,db1,10.0.0.1| (line 1) duplicates another column",
         "cluster,host,port      | a,db1,many    | (line 2) must be a whole number, was many",
         "cluster,host,port      | ,db1,5432     | cluster: (line 2) is missing",
         "cluster,host,port      | a,,5432       | host: (line 2) is missing",
         "cluster,host,port      | a,10.0.0.1,1  | node: (line 2) is missing",
         "cluster,node,host      | a,b,192168100200 | host: (line 2) is not a valid"
-+ " address, was 192168100200. The spreadsheet",
+            + " address, was 192168100200. The spreadsheet",
         "cluster,host,remark    | a,db1,\"19 in | (line 2) has an unclosed quote",
         "cluster,host,password  | a,db1,p,q     | (line 2) has more cells than the header",
         "cluster,host,password, | a,db1,p,q     | (line 2) has more cells than the header",
@@ -189,11 +189,11 @@ class ServerTableTest {
                         tuple(
                             "port",
                             "(line 3) is empty below 6432. Fill in every cell,"
-+ " including merged cells; the default is 5432"),
+                                + " including merged cells; the default is 5432"),
                         tuple(
                             "database",
                             "(line 3) is empty below app. Fill in every cell, including"
-+ " merged cells; the default is postgres")));
+                                + " merged cells; the default is postgres")));
     assertThat(table.into(known).clusters()).hasSize(2);
     assertThatThrownBy(() -> read("cluster,host,port\na,x,6432\na,y,abc"))
         .isInstanceOfSatisfying(

@@ -15,6 +15,7 @@ import org.failoverdashboard.launcher.LauncherException;
 
 /**
  * A signed-in browser session. The cookie avoids the cost of hashing a password for every request.
+ *
  * @param program the base URL
  * @param cookie name and value
  */
@@ -40,8 +41,7 @@ public record BrowserSession(URI program, String cookie) {
           .map(cookie -> new BrowserSession(program, cookie.substring(0, cookie.indexOf(';'))))
           .orElseThrow(() ->
               new LauncherException(
-                  "Cannot sign in as the administrator: HTTP status "
-                      + answer.statusCode()));
+                  "Cannot sign in as the administrator: HTTP status " + answer.statusCode()));
     } catch (IOException e) {
       throw new LauncherException("Cannot sign in at " + program + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {

@@ -3,7 +3,8 @@ package org.failoverdashboard.bench.browsers;
 import org.failoverdashboard.bench.Histogram;
 
 /**
- * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to the reader.
+ * Counts the WebSocket frames received in an interval. One thread updates it and then passes it to
+ * the reader.
  */
 public final class FrameCounts {
   public final Histogram latency = new Histogram();

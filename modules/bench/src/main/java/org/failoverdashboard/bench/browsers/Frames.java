@@ -4,7 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Incrementally parses unmasked WebSocket frames from a server (RFC 6455, 5.2). Fragmentation and extensions are not supported.
+ * Incrementally parses unmasked WebSocket frames from a server (RFC 6455, 5.2). Fragmentation and
+ * extensions are not supported.
  */
 final class Frames {
   private static final int TEXT = 1;

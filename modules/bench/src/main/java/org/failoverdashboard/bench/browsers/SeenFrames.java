@@ -12,7 +12,8 @@ import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Caches parsed frames by prefix, suffix and length. All clients receive the same frames, and parsing each copy would saturate the CPU. Not thread-safe.
+ * Caches parsed frames by prefix, suffix and length. All clients receive the same frames, and
+ * parsing each copy would saturate the CPU. Not thread-safe.
  */
 final class SeenFrames {
   private static final int BOUND = 512;

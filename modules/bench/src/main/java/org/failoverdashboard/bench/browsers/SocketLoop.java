@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Reads many WebSockets on one thread, to keep the load generator's CPU usage low.
- */
+/** Reads many WebSockets on one thread, to keep the load generator's CPU usage low. */
 final class SocketLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 18;
 

@@ -26,9 +26,7 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * One benchmark run, from the injected primary failure until the cluster is healthy again.
- */
+/** One benchmark run, from the injected primary failure until the cluster is healthy again. */
 final class FailoverTrial {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -80,7 +78,8 @@ final class FailoverTrial {
     system.awaitHealthy();
     LabNode successor = await("a primary", cluster::primary);
     if (!cluster.awaitStreaming(successor)) {
-      throw new LauncherException("Not all standbys streamed from " + successor.name() + " in time.");
+      throw new LauncherException(
+          "Not all standbys streamed from " + successor.name() + " in time.");
     }
     return measured(incident, primary, successor, struckAt, beforeNanos);
   }
@@ -183,7 +182,12 @@ final class FailoverTrial {
       environment.pause(POLL);
     }
     throw new LauncherException(
-        "Timed out after " + LIMIT.toSeconds() + " s waiting for " + what + ": " + system.status(cluster));
+        "Timed out after "
+            + LIMIT.toSeconds()
+            + " s waiting for "
+            + what
+            + ": "
+            + system.status(cluster));
   }
 
   /**

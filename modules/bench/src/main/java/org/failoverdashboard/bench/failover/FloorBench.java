@@ -21,7 +21,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code bench failover}, because machines differ tenfold.
+ * Measures a minimal failover for {@code ./failover bench floor}. It is the baseline for {@code
+ * bench failover}, because machines differ tenfold.
  */
 public final class FloorBench {
   private static final Duration CALM = Duration.ofSeconds(2);

@@ -33,7 +33,8 @@ import org.failoverdashboard.regions.api.edits.InventoryForm;
 import org.failoverdashboard.regions.api.policy.PolicyForm;
 
 /**
- * Measures evacuation, failback and loss of a region under write load, for {@code ./failover bench region}.
+ * Measures evacuation, failback and loss of a region under write load, for {@code ./failover bench
+ * region}.
  */
 public final class RegionBench {
   private static final String REGION = "eu-central-1";
@@ -239,8 +240,7 @@ public final class RegionBench {
             .send(
                 "POST", "/api/v1/regions/" + REGION + "/" + what, "{\"reason\": \"a benchmark\"}");
     if (answer.status() >= 300) {
-      throw new LauncherException(
-          "The request returned " + answer.status() + ": " + answer.body());
+      throw new LauncherException("The request returned " + answer.status() + ": " + answer.body());
     }
     JsonNode move = answer.body().path("move");
     if (move.path("clusters").isEmpty()) {
@@ -261,7 +261,8 @@ public final class RegionBench {
 
   private void await(String what, BooleanSupplier happened) {
     if (!environment.await(LIMIT, POLL, happened)) {
-      throw new LauncherException("Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
+      throw new LauncherException(
+          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }
   }
 }

@@ -10,9 +10,7 @@ import org.failoverdashboard.lab.ProgramClient.Answer;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.launcher.LauncherException;
 
-/**
- * The failure scenarios of the failover benchmark.
- */
+/** The failure scenarios of the failover benchmark. */
 enum Scenario {
   /** Its host loses power: the postmaster and all its children end at once. */
   KILL {

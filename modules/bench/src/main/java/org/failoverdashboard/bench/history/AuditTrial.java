@@ -20,7 +20,8 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures audit searches, event pages and reports on a large store. The events are generated in SQL, so their hashes are invalid. Word frequencies are skewed as in natural language.
+ * Measures audit searches, event pages and reports on a large store. The events are generated in
+ * SQL, so their hashes are invalid. Word frequencies are skewed as in natural language.
  */
 final class AuditTrial {
   static final String REPORT = "report of an incident";

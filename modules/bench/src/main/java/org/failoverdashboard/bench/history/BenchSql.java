@@ -5,9 +5,7 @@ import javax.sql.DataSource;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Runs SQL on a benchmark's database.
- */
+/** Runs SQL on a benchmark's database. */
 record BenchSql(DataSource control) {
   /** What is timed. */
   interface Work {

@@ -29,7 +29,8 @@ import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures history write throughput and query latency for {@code ./failover bench history}. It uses a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
+ * Measures history write throughput and query latency for {@code ./failover bench history}. It uses
+ * a dedicated PostgreSQL server with durable commits and one writer each for events and samples.
  */
 public final class HistoryBench {
   private static final long MEGABYTES = 4_000;
@@ -50,8 +51,8 @@ public final class HistoryBench {
     if (!parsed.words().isEmpty()) {
       throw new LauncherException(
           "Usage: ./failover bench history [--seconds N] [--days N] [--nodes N]"
-+ " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
-+ " ./failover bench history --kills N [--seed N].");
+              + " [--events N] [--samples N], or ./failover bench history --audit EVENTS, or"
+              + " ./failover bench history --kills N [--seed N].");
     }
     Path directory = StateDirectory.of(environment.repository(), "bench-history");
     StateDirectory.takeEmpty(directory, "The benchmark of history");

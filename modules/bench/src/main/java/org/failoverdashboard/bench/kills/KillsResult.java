@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 
 /**
  * The result of a crash durability test.
+ *
  * @param seed determines the kills
  * @param answered acknowledged events
  * @param unanswered interrupted or rejected calls, whose events may or may not be stored

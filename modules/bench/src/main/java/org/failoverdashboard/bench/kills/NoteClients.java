@@ -19,9 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * REST clients that continuously add incident notes and collect the acknowledged event IDs.
- */
+/** REST clients that continuously add incident notes and collect the acknowledged event IDs. */
 final class NoteClients implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
   private static final int PEOPLE = 8;

@@ -27,7 +27,8 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.UuidV7;
 
 /**
- * Kills Failover Dashboard and its control database at random times under REST load, then checks that all acknowledged events were stored.
+ * Kills Failover Dashboard and its control database at random times under REST load, then checks
+ * that all acknowledged events were stored.
  */
 public final class ProgramKills {
   private static final int LONGEST_LIFE_MS = 3_000;

@@ -27,9 +27,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.flywaydb.core.Flyway;
 
-/**
- * Kills the event recorder or the control database at random times and checks for lost events.
- */
+/** Kills the event recorder or the control database at random times and checks for lost events. */
 public final class RecorderKills {
   private static final String PASSWORD = "killed";
   private static final int LONGEST_LIFE_MS = 4_000;

@@ -21,7 +21,8 @@ import org.failoverdashboard.regions.api.time.UuidV7;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /**
- * A process that records events concurrently and prints each ID once it is durable. It drains its queue and exits when its input closes.
+ * A process that records events concurrently and prints each ID once it is durable. It drains its
+ * queue and exits when its input closes.
  */
 public final class RecorderProcess {
   private static final int THREADS = 8;

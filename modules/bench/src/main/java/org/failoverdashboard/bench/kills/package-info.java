@@ -1,4 +1,2 @@
-/**
- * Crash durability tests for {@code ./failover bench history --kills N}.
- */
+/** Crash durability tests for {@code ./failover bench history --kills N}. */
 package org.failoverdashboard.bench.kills;

@@ -47,7 +47,8 @@ public final class AccessBench {
   public static void run(List<String> arguments, Environment environment) {
     Arguments parsed = Arguments.parse(arguments, Set.of("connections", "seconds"));
     if (!parsed.words().isEmpty()) {
-      throw new LauncherException("Usage: ./failover bench access [--connections N] [--seconds N].");
+      throw new LauncherException(
+          "Usage: ./failover bench access [--connections N] [--seconds N].");
     }
     new AccessBench(
             parsed.count("connections", 1_000),

@@ -23,7 +23,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * Measures metric scrapes and notifications when a large fleet fails at once, for {@code ./failover bench alerts}.
+ * Measures metric scrapes and notifications when a large fleet fails at once, for {@code ./failover
+ * bench alerts}.
  */
 public final class AlertsBench {
   private static final String METRICS = "metrics";

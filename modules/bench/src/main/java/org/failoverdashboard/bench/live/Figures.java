@@ -9,9 +9,7 @@ import org.failoverdashboard.bench.Histogram;
 import org.failoverdashboard.bench.live.LiveBench.Part;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects benchmark measurements in order. Not thread-safe.
- */
+/** Collects benchmark measurements in order. Not thread-safe. */
 final class Figures {
   private final List<Figure> figures = new ArrayList<>();
 

@@ -7,9 +7,7 @@ import java.util.Map;
 import org.failoverdashboard.bench.servers.NodeServers;
 import org.failoverdashboard.regions.api.network.HostPort;
 
-/**
- * Generates a benchmark inventory with one single-node cluster per region.
- */
+/** Generates a benchmark inventory with one single-node cluster per region. */
 final class InventoryDocument {
   /** No shorter than the longest pause between two probes may be. */
   private static final int SILENCE_LIMIT_MS = 3_000;

@@ -16,9 +16,7 @@ import javax.net.ssl.X509TrustManager;
 import org.failoverdashboard.embedded.Program;
 import org.failoverdashboard.launcher.LauncherException;
 
-/**
- * Scrapes the Prometheus metrics of Failover Dashboard.
- */
+/** Scrapes the Prometheus metrics of Failover Dashboard. */
 final class Metrics {
   private final URI address;
   private final String authorization;

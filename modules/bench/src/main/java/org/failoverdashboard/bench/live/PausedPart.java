@@ -13,9 +13,7 @@ import org.failoverdashboard.bench.browsers.PushMessage;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
-/**
- * Measures push delivery while some browsers stop reading.
- */
+/** Measures push delivery while some browsers stop reading. */
 final class PausedPart {
   private static final int PAUSED = 20;
   private static final double P99_MS = 40;

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import org.failoverdashboard.embedded.Program;
 
-/**
- * Measures the resource cost and maximum rate of probes.
- */
+/** Measures the resource cost and maximum rate of probes. */
 final class ProbesPart {
   private static final int USUAL_MS = 1_000;
   private static final List<Integer> INTERVALS_MS = List.of(500, 333, 250, 200);

@@ -24,7 +24,8 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 
 /**
- * Runs one or two Failover Dashboard instances and the servers that they monitor in a load benchmark.
+ * Runs one or two Failover Dashboard instances and the servers that they monitor in a load
+ * benchmark.
  */
 final class ProgramUnderLoad implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

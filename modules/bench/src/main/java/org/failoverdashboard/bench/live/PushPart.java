@@ -6,9 +6,7 @@ import org.failoverdashboard.bench.browsers.FrameCounts;
 import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
-/**
- * Measures the latency and resource cost of pushing changes to browsers.
- */
+/** Measures the latency and resource cost of pushing changes to browsers. */
 final class PushPart {
   private static final double P99_MS = 40;
 

@@ -17,7 +17,9 @@ import org.failoverdashboard.launcher.Environment;
 
 /**
  * Sends REST requests at a constant rate and measures their latency.
- * <p>Each connection blocks on its own platform thread, because a handoff between threads would add scheduling delay to the measurement.
+ *
+ * <p>Each connection blocks on its own platform thread, because a handoff between threads would add
+ * scheduling delay to the measurement.
  */
 final class RestLoad {
   private static final int CONNECTIONS = 64;

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.bench.Histogram;
 
-/**
- * Measures the latency of the REST endpoints for regions.
- */
+/** Measures the latency of the REST endpoints for regions. */
 final class RestPart {
   private static final double ALL_P95_MS = 20;
   private static final double ONE_P95_MS = 5;

@@ -29,7 +29,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * Measures startup time and resource usage with ten three-node clusters, for {@code ./failover bench start}.
+ * Measures startup time and resource usage with ten three-node clusters, for {@code ./failover
+ * bench start}.
  */
 public final class StartBench {
   private static final String PART = "start";
@@ -171,7 +172,8 @@ public final class StartBench {
 
   private void await(String what, BooleanSupplier happened) {
     if (!environment.await(LIMIT, POLL, happened)) {
-      throw new LauncherException("Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
+      throw new LauncherException(
+          "Timed out after " + LIMIT.toMinutes() + " minutes waiting for " + what + ".");
     }
   }
 }

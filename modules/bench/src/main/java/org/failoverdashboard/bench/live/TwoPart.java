@@ -14,7 +14,8 @@ import org.failoverdashboard.bench.servers.StateChanges;
 import org.failoverdashboard.embedded.Program;
 
 /**
- * Measures how fast a change seen by one instance reaches a browser on another through Redis. Both instances monitor every node, so it times the peer view.
+ * Measures how fast a change seen by one instance reaches a browser on another through Redis. Both
+ * instances monitor every node, so it times the peer view.
  */
 final class TwoPart {
   private static final double P99_MS = 60;

@@ -12,9 +12,7 @@ import java.util.regex.Pattern;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Reads the CPU and memory usage of a process on Linux (proc_pid_stat(5)).
- */
+/** Reads the CPU and memory usage of a process on Linux (proc_pid_stat(5)). */
 record Vitals(long pid, Time time) {
   /** The kernel counts in hundredths of a second for all who ask. */
   private static final double TICKS_PER_SECOND = 100;

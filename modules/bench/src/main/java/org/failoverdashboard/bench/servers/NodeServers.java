@@ -4,7 +4,8 @@ import java.util.List;
 import org.failoverdashboard.regions.api.network.HostPort;
 
 /**
- * The servers behind the nodes of a benchmark. Many nodes share a server, each with its own address in 127.0.0.0/8.
+ * The servers behind the nodes of a benchmark. Many nodes share a server, each with its own address
+ * in 127.0.0.0/8.
  */
 public interface NodeServers extends AutoCloseable {
   /** Of the user {@code postgres} on all of them. */

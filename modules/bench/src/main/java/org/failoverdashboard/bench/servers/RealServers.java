@@ -13,9 +13,7 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Provides real PostgreSQL servers for a load benchmark.
- */
+/** Provides real PostgreSQL servers for a load benchmark. */
 final class RealServers implements NodeServers {
   /** A node takes one connection to watch it, one to act on it, one to try a write. */
   private static final int CONNECTIONS_PER_NODE = 3;

@@ -7,9 +7,7 @@ import java.util.stream.Stream;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * The server implementation selected by {@code --servers}.
- */
+/** The server implementation selected by {@code --servers}. */
 public enum ServerKind {
   /** Takes next to nothing of this machine, as a server on another one does. */
   STAND_IN,

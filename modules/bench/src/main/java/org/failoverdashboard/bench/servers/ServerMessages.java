@@ -4,9 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/**
- * Encodes PostgreSQL backend messages (PostgreSQL manual, 55.7 "Message Formats").
- */
+/** Encodes PostgreSQL backend messages (PostgreSQL manual, 55.7 "Message Formats"). */
 final class ServerMessages {
   private static final int NULL = -1;
 

@@ -5,7 +5,8 @@ import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * The state of a fake primary without standbys. Only the read-only flag is changed by another thread.
+ * The state of a fake primary without standbys. Only the read-only flag is changed by another
+ * thread.
  */
 final class StandIn implements NodeServers.Group {
   /** WAL of a transaction that holds one empty message, in bytes. */

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fake server's response to a statement, selected by a unique fragment of the SQL.
+ *
  * @param tag the command tag (PostgreSQL manual, 55.7, CommandComplete)
  * @param columns empty for a command
  */

@@ -13,9 +13,7 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 
-/**
- * The event loop that serves all fake PostgreSQL servers.
- */
+/** The event loop that serves all fake PostgreSQL servers. */
 final class StandInLoop implements AutoCloseable {
   private static final int BUFFER = 1 << 16;
   private static final byte[] NOTHING = {};

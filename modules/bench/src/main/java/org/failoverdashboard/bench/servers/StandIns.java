@@ -8,7 +8,8 @@ import org.failoverdashboard.embedded.PortAllocator;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of CPU per probe, which in production is spent on another machine.
+ * Fake primaries that speak the PostgreSQL protocol on one thread. A real server uses about 1 ms of
+ * CPU per probe, which in production is spent on another machine.
  */
 final class StandIns implements NodeServers {
   private final List<StandIn> servers = new ArrayList<>();

@@ -5,7 +5,8 @@ import java.util.List;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Toggles one server between writable and read-only every second. Each of its nodes shows the change at its next probe.
+ * Toggles one server between writable and read-only every second. Each of its nodes shows the
+ * change at its next probe.
  */
 public final class StateChanges implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);

@@ -11,7 +11,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Stalls an instance by suspending its process or forcing a full garbage collection. Not thread-safe.
+ * Stalls an instance by suspending its process or forcing a full garbage collection. Not
+ * thread-safe.
  */
 final class Hiccups {
   private static final Duration CALM_AT_LEAST = Duration.ofSeconds(2);

@@ -26,7 +26,8 @@ import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.launcher.StateDirectory;
 
 /**
- * Checks that CPU saturation, network jitter and process pauses cause no false failover, for {@code ./failover bench soak}.
+ * Checks that CPU saturation, network jitter and process pauses cause no false failover, for {@code
+ * ./failover bench soak}.
  */
 public final class SoakBench {
   private static final Duration WRITE_EVERY = Duration.ofMillis(20);

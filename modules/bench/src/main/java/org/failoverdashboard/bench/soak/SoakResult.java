@@ -11,6 +11,7 @@ import org.failoverdashboard.lab.writers.LabWriter;
 
 /**
  * The result of a soak test.
+ *
  * @param failovers false failovers
  * @param suspicions counts of diagnoses other than healthy or degraded
  * @param pauses injected process pauses

@@ -12,9 +12,7 @@ import org.failoverdashboard.launcher.Environment;
 import org.failoverdashboard.launcher.LauncherException;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Polls and counts cluster diagnoses during a soak test.
- */
+/** Polls and counts cluster diagnoses during a soak test. */
 final class SoakWatch {
   private static final Duration ASK_EVERY = Duration.ofMillis(200);
   private static final Set<String> CALM = Set.of("HEALTHY", "DEGRADED");

@@ -1,7 +1,8 @@
 package org.failoverdashboard.history.api;
 
 /**
- * Thrown when history cannot be read because the control database is unavailable or too many queries are running. The caller can retry.
+ * Thrown when history cannot be read because the control database is unavailable or too many
+ * queries are running. The caller can retry.
  */
 public class HistoryUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1;

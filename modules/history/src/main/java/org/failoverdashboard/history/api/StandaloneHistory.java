@@ -29,9 +29,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives CLI commands and benchmarks access to the history store without an application server.
- */
+/** Gives CLI commands and benchmarks access to the history store without an application server. */
 public final class StandaloneHistory {
   private final EventAppender appender;
   private final EventReader reader;

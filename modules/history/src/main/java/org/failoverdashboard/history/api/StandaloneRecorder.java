@@ -16,9 +16,7 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Runs the event recording pipeline without an application server, for benchmarks.
- */
+/** Runs the event recording pipeline without an application server, for benchmarks. */
 public final class StandaloneRecorder implements AutoCloseable {
   private static final int BOUND = 20_000;
   private static final long JOURNAL_BYTES = 64_000_000;

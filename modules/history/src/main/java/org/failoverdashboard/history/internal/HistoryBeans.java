@@ -63,9 +63,7 @@ import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Produces the CDI beans of the history module and passes events to its recorders.
- */
+/** Produces the CDI beans of the history module and passes events to its recorders. */
 @ApplicationScoped
 class HistoryBeans {
   @Resource(lookup = "jdbc/control", shareable = false)

@@ -20,7 +20,9 @@ import org.failoverdashboard.history.internal.samples.SampleWriter;
 
 /**
  * Starts and stops the event and sample writer threads.
- * <p>They are platform threads. Virtual threads would queue behind connection attempts to nodes, which delays events by seconds in a large fleet.
+ *
+ * <p>They are platform threads. Virtual threads would queue behind connection attempts to nodes,
+ * which delays events by seconds in a large fleet.
  */
 @Singleton
 @Startup

@@ -30,7 +30,8 @@ import org.failoverdashboard.regions.api.ControlDatabase;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent timers.
+ * Runs the periodic sampling, rollup and retention tasks. Each instance has its own non-persistent
+ * timers.
  */
 @Singleton
 @Startup

@@ -59,8 +59,7 @@ class ChainWalkIT extends StoredHistory {
     assertThat(first).isNotNull();
     assertThat(first.stream()).isEqualTo("cluster:orders");
     assertThat(first.version()).isEqualTo(1_700);
-    assertThat(first.reason())
-        .contains(String.valueOf(first.event()), "its computed hash is");
+    assertThat(first.reason()).contains(String.valueOf(first.event()), "its computed hash is");
   }
 
   @Test

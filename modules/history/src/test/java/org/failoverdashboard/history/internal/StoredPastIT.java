@@ -186,7 +186,7 @@ class StoredPastIT extends StoredHistory {
         .hasMessageContaining("is before the stored history, which begins at " + at(0));
     assertThatThrownBy(() -> past.cluster("orders", TIME.now().plusSeconds(60)))
         .isInstanceOf(BeyondHistoryException.class)
-        .hasMessageContaining("lies in the future");
+        .hasMessageContaining("is in the future");
     assertThatThrownBy(() -> past.playback("orders", at(-9), at(-1)))
         .isInstanceOf(BeyondHistoryException.class);
   }

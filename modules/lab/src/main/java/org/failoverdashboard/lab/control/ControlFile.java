@@ -10,7 +10,8 @@ import java.util.Properties;
 import org.failoverdashboard.lab.LabException;
 
 /**
- * Stores the port and token of the lab's control API in {@code lab-control.properties}, readable only by its owner.
+ * Stores the port and token of the lab's control API in {@code lab-control.properties}, readable
+ * only by its owner.
  */
 public record ControlFile(int port, String token) {
   private static final String NAME = "lab-control.properties";
@@ -33,7 +34,8 @@ public record ControlFile(int port, String token) {
   static ControlFile read(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
-      throw new LabException("No lab is running here (there is no " + file + "): start ./failover demo.");
+      throw new LabException(
+          "No lab is running here (there is no " + file + "): start ./failover demo.");
     }
     Properties properties = new Properties();
     properties.load(new StringReader(Files.readString(file)));

@@ -86,7 +86,8 @@ public final class LabClient {
       }
       return response.body();
     } catch (IOException e) {
-      throw new LabException("The lab does not respond. Check that ./failover demo is still running.", e);
+      throw new LabException(
+          "The lab does not respond. Check that ./failover demo is still running.", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new LabException("Interrupted while waiting for the lab", e);

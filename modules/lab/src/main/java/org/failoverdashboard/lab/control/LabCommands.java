@@ -10,9 +10,7 @@ import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.network.LinkFault;
 
-/**
- * Implements the lab's control commands. Each returns a message for the user.
- */
+/** Implements the lab's control commands. Each returns a message for the user. */
 final class LabCommands {
   private final Lab lab;
   private final LabSimulations simulations;

@@ -24,7 +24,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the lab's token-protected control API on the loopback address: {@code GET /status}, {@code GET /addresses} and {@code POST /<command>?cluster=..&node=..}. See {@link LabCommands}.
+ * Serves the lab's token-protected control API on the loopback address: {@code GET /status}, {@code
+ * GET /addresses} and {@code POST /<command>?cluster=..&node=..}. See {@link LabCommands}.
  */
 public final class LabControl implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();

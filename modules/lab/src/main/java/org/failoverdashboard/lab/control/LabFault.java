@@ -4,9 +4,7 @@ import java.time.Duration;
 import org.failoverdashboard.lab.LabException;
 import org.failoverdashboard.lab.network.LinkFault;
 
-/**
- * The fault types that Failover Dashboard can ask the lab to inject.
- */
+/** The fault types that Failover Dashboard can ask the lab to inject. */
 enum LabFault {
   /** WAL arrives late. */
   LAG,

@@ -17,7 +17,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Injects link faults on request. Each fault expires automatically, and faults on the same link are combined.
+ * Injects link faults on request. Each fault expires automatically, and faults on the same link are
+ * combined.
  */
 final class LabSimulations implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofHours(1);

@@ -20,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy for one server that can delay, throttle, stall or reset connections.
- * <p>It connects to the server before serving the client, so a stopped server causes an immediate reset. A close by the server is passed to the client.
+ *
+ * <p>It connects to the server before serving the client, so a stopped server causes an immediate
+ * reset. A close by the server is passed to the client.
  */
 public final class FaultProxy implements AutoCloseable {
   private static final int CONNECT_LIMIT_MS = 10_000;

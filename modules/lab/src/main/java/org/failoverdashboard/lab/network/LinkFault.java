@@ -4,6 +4,7 @@ import java.time.Duration;
 
 /**
  * A fault injected into a network link.
+ *
  * @param delay added to the one-way latency
  * @param delayFromServer an additional delay for data from the server
  * @param bytesPerSecond the limit in each direction; 0 for none

@@ -9,9 +9,7 @@ import java.util.random.RandomGenerator;
 import org.failoverdashboard.lab.network.LinkFault.Direction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tracks the latency and faults of a proxy's links by peer name.
- */
+/** Tracks the latency and faults of a proxy's links by peer name. */
 final class Links {
   /** The peer that did not say its name. */
   static final String UNKNOWN = "";

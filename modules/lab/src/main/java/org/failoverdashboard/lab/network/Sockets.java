@@ -3,9 +3,7 @@ package org.failoverdashboard.lab.network;
 import java.io.IOException;
 import java.net.Socket;
 
-/**
- * Closes and resets sockets.
- */
+/** Closes and resets sockets. */
 final class Sockets {
   private Sockets() {}
 

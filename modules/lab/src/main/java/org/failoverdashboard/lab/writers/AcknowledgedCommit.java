@@ -2,6 +2,7 @@ package org.failoverdashboard.lab.writers;
 
 /**
  * A commit that the database acknowledged.
+ *
  * @param id the row ID
  * @param nanoTime the monotonic time of the acknowledgement
  */

@@ -14,7 +14,9 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that writes continuously to a cluster and records acknowledged commits. It keeps a session on every node and checks them in parallel for the primary, so an unresponsive node causes no delay.
+ * A client that writes continuously to a cluster and records acknowledged commits. It keeps a
+ * session on every node and checks them in parallel for the primary, so an unresponsive node causes
+ * no delay.
  */
 public final class LabWriter implements AutoCloseable {
   private static final Duration ASK_AGAIN = Duration.ofMillis(10);

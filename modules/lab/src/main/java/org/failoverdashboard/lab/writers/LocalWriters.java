@@ -10,7 +10,8 @@ import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Detects split brain by continuously writing to every node, bypassing the fault proxies, and recording the acknowledged commits.
+ * Detects split brain by continuously writing to every node, bypassing the fault proxies, and
+ * recording the acknowledged commits.
  */
 public final class LocalWriters implements AutoCloseable {
   /** A dead node refuses at once; asking it much oftener would only take the machine's cores. */

@@ -7,9 +7,7 @@ import org.failoverdashboard.regions.api.inventory.Credentials;
 import org.failoverdashboard.regions.api.network.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Keeps a writer's session to one node open and reconnects after a failure.
- */
+/** Keeps a writer's session to one node open and reconnects after a failure. */
 final class WriterSeat {
   private final String node;
   private final HostPort address;

@@ -5,7 +5,8 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches the audit log of actions by users and API keys, newest first. Every method throws {@link HistoryUnavailableException} if the control database is unavailable.
+ * Searches the audit log of actions by users and API keys, newest first. Every method throws {@link
+ * HistoryUnavailableException} if the control database is unavailable.
  */
 public interface Audit {
   /** Takes events one by one as they are read. */

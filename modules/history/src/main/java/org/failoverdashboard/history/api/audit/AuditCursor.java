@@ -6,6 +6,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
  * A pagination cursor that identifies the last event of an audit page.
+ *
  * @param at the event time, with microsecond precision
  * @param position the global event position
  */

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Search criteria for the audit log. All non-null criteria must match.
+ *
  * @param actor the name of a user or an API key
- * @param object the affected object, such as {@code cluster:orders}, {@code orders} or {@code orders/orders-us-east-1}
+ * @param object the affected object, such as {@code cluster:orders}, {@code orders} or {@code
+ *     orders/orders-us-east-1}
  * @param from inclusive
  * @param to exclusive
  * @param words lower-case alphanumeric word prefixes that must all occur in the event

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A downsampled time series of one node's metrics.
+ *
  * @param observer the instance that took the samples; null if the node was never sampled
  * @param level the coarsest resolution used
  * @param stepMs the interval that one point covers

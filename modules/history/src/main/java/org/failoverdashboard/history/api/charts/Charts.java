@@ -9,9 +9,7 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries node metrics over time.
- */
+/** Queries node metrics over time. */
 public interface Charts {
   int MAX_POINTS = 5_000;
   int MAX_MARKS = 100;

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A chart annotation for a cluster event, such as a failover or a restart.
+ *
  * @param incident the related incident, if any
  */
 public record Mark(Instant at, Kind kind, String text, @Nullable UUID incident) {

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of one node at one time, as measured by one instance. Unknown values are null.
+ *
  * @param at wall-clock time, truncated to PostgreSQL's microsecond precision
  * @param available whether the node responded and was usable
  * @param lagBytes replay lag in bytes

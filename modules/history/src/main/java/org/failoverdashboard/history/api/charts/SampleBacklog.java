@@ -1,8 +1,6 @@
 package org.failoverdashboard.history.api.charts;
 
-/**
- * Reports how many samples are waiting to be stored or were dropped.
- */
+/** Reports how many samples are waiting to be stored or were dropped. */
 public interface SampleBacklog {
   Status status();
 

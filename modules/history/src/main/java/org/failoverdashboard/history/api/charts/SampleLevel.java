@@ -3,9 +3,7 @@ package org.failoverdashboard.history.api.charts;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * The resolution of stored samples: raw, per minute or per hour.
- */
+/** The resolution of stored samples: raw, per minute or per hour. */
 public enum SampleLevel {
   RAW("sample", Duration.ofSeconds(1)),
   MINUTE("sample_minute", Duration.ofMinutes(1)),

@@ -6,8 +6,10 @@ import java.util.regex.Pattern;
 
 /**
  * A checkpoint of all hash chains at one position of the event store.
+ *
  * @param position the position of the newest event; 0 for an empty store
- * @param digest SHA-256 over the name, last version and last hash of every stream, in lower-case hexadecimal
+ * @param digest SHA-256 over the name, last version and last hash of every stream, in lower-case
+ *     hexadecimal
  */
 public record ChainEnds(long position, String digest) {
   private static final Pattern TEXT = Pattern.compile("(\\d{1,18}):([0-9a-f]{64})");

@@ -5,9 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of verifying the hash chains of the event store.
- * @param ends a checkpoint to store externally, with which a later check can detect a truncated or completely rewritten stream
+ *
+ * @param ends a checkpoint to store externally, with which a later check can detect a truncated or
+ *     completely rewritten stream
  * @param retired the number of events deleted by retention
- * @param unknownEnds the number of streams whose end at the checkpoint was deleted by retention; checkpoints are comparable only if this is 0
+ * @param unknownEnds the number of streams whose end at the checkpoint was deleted by retention;
+ *     checkpoints are comparable only if this is 0
  * @param first the earliest invalid event; null if all chains are intact
  */
 public record ChainReport(

@@ -3,7 +3,8 @@ package org.failoverdashboard.history.api.events;
 import java.time.Duration;
 
 /**
- * Waits until events are durable, either in the event store or flushed to the disk journal. Callers check this before they confirm a change.
+ * Waits until events are durable, either in the event store or flushed to the disk journal. Callers
+ * check this before they confirm a change.
  */
 public interface Durability {
   /** How many events could not be kept since the start. */

@@ -1,8 +1,6 @@
 package org.failoverdashboard.history.api.events;
 
-/**
- * Reports how many events are waiting to be stored or were dropped.
- */
+/** Reports how many events are waiting to be stored or were dropped. */
 public interface EventBacklog {
   Status status();
 

@@ -6,9 +6,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the append-only event log.
- */
+/** Reads the append-only event log. */
 public interface EventLog {
   int MAX_PAGE = 500;
 

@@ -3,7 +3,9 @@ package org.failoverdashboard.history.api.events;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * An event with its position in the event store. It is also fired as a CDI event when this instance first sees it, regardless of which instance recorded it. Listeners must not block.
+ * An event with its position in the event store. It is also fired as a CDI event when this instance
+ * first sees it, regardless of which instance recorded it. Listeners must not block.
+ *
  * @param position the increasing global position; {@link #WAITING} until stored
  * @param version the position in its stream, from 1; {@link #WAITING} until stored
  */

@@ -4,7 +4,8 @@ import java.util.Set;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
 /**
- * Delivers events at least once to durable subscribers. Each subscriber's position is stored in the control database, so any instance can resume delivery after a restart.
+ * Delivers events at least once to durable subscribers. Each subscriber's position is stored in the
+ * control database, so any instance can resume delivery after a restart.
  */
 public interface Subscriptions {
   /** Takes one event after the other. */

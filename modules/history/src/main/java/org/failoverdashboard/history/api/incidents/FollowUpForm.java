@@ -4,6 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request to add a follow-up task to an incident. Omitted fields are null.
+ *
  * @param what the task; required
  * @param due a date such as 2026-12-24
  */

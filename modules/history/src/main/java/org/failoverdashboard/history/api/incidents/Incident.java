@@ -9,15 +9,19 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incident, from the first suspected failure or operator request until every standby streams again.
+ * An incident, from the first suspected failure or operator request until every standby streams
+ * again.
+ *
  * @param startedAt when the primary became unusable or the switchover began
  * @param endedAt null while open
  * @param oldPrimary null if there was no primary
  * @param newPrimary null before a promotion
- * @param rtoMs write downtime, from the first suspicion or the blocking of writes to the first acknowledged write; null until then
+ * @param rtoMs write downtime, from the first suspicion or the blocking of writes to the first
+ *     acknowledged write; null until then
  * @param rpoBytes WAL bytes that may have been lost; null before a promotion or if unknown
  * @param phases in chronological order
- * @param lossExcluded whether it was proved that no acknowledged commit was lost; null before a promotion or if not recorded
+ * @param lossExcluded whether it was proved that no acknowledged commit was lost; null before a
+ *     promotion or if not recorded
  * @param actsAt when a blocked failover will start automatically, if it will
  * @param holder the assignee, if any
  * @param region the region of the failed primary, if recorded

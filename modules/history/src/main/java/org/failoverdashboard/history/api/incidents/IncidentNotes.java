@@ -6,7 +6,9 @@ import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records notes, acknowledgements and follow-ups of incidents as events. Every method throws {@link UnknownIncidentException} for an unknown incident, and {@link HistoryUnavailableException} if the incident cannot be looked up.
+ * Records notes, acknowledgements and follow-ups of incidents as events. Every method throws {@link
+ * UnknownIncidentException} for an unknown incident, and {@link HistoryUnavailableException} if the
+ * incident cannot be looked up.
  */
 public interface IncidentNotes {
   /**

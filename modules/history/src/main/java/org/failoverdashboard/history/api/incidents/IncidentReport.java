@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The full report of one incident. Event lists are in chronological order.
+ *
  * @param from shortly before the incident
  * @param to shortly after the incident, or now while it is open
  * @param timeline the events of the incident and concurrent events of its cluster

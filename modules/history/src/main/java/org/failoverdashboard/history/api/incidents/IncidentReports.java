@@ -4,9 +4,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
-/**
- * Builds incident reports on demand from the event store.
- */
+/** Builds incident reports on demand from the event store. */
 public interface IncidentReports {
   /**
    * @return empty when there is no such incident

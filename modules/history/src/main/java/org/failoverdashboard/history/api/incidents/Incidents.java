@@ -8,9 +8,7 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.history.api.events.EventLog;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Queries incidents, newest first.
- */
+/** Queries incidents, newest first. */
 public interface Incidents {
   /** Those that have not ended, answered from memory. */
   List<Incident> running();

@@ -4,9 +4,7 @@ import java.time.Instant;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes reliability statistics of clusters on demand.
- */
+/** Computes reliability statistics of clusters on demand. */
 public interface Reliabilities {
   /**
    * @param from before {@code to}

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Availability and recovery statistics of clusters over a time range.
+ *
  * @param complete false if the range had too many incidents to include all
  * @param clusters sorted by name
  */

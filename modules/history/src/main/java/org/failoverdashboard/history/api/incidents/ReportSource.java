@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reports whether history queries use the control database's primary or its read replica.
- */
+/** Reports whether history queries use the control database's primary or its read replica. */
 public interface ReportSource {
 
   /**

@@ -2,9 +2,7 @@ package org.failoverdashboard.history.api.incidents;
 
 import java.util.UUID;
 
-/**
- * Thrown when no incident has the requested ID.
- */
+/** Thrown when no incident has the requested ID. */
 public class UnknownIncidentException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,15 +1,13 @@
 package org.failoverdashboard.history.api.past;
 
-/**
- * Thrown when the requested time is in the future or before the stored history.
- */
+/** Thrown when the requested time is in the future or before the stored history. */
 public class BeyondHistoryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final String reason;
 
   /**
-   * @param reason for people, without a subject: "lies in the future"
+   * @param reason for people, without a subject: "is in the future"
    */
   public BeyondHistoryException(String reason) {
     super(reason);

@@ -3,7 +3,9 @@ package org.failoverdashboard.history.api.past;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of comparing the inventory tables with a replay of the inventory events. Both states are canonical JSON, so equal states have equal text.
+ * The result of comparing the inventory tables with a replay of the inventory events. Both states
+ * are canonical JSON, so equal states have equal text.
+ *
  * @param told the replayed state
  * @param stored the state in the tables
  * @param first the first difference, if any

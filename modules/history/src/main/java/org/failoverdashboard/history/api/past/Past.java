@@ -5,9 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
-/**
- * Reconstructs the state at a past time from events and samples.
- */
+/** Reconstructs the state at a past time from events and samples. */
 public interface Past {
   /** At most so much can be played at once. */
   Duration LONGEST_PLAYBACK = Duration.ofDays(1);

@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a cluster at a past time, as seen by one instance.
+ *
  * @param observer the instance
  * @param changedAt when the view last changed
- * @param watched false if the instance may have stopped monitoring by then; the view is then its last one
+ * @param watched false if the instance may have stopped monitoring by then; the view is then its
+ *     last one
  * @param primary the published primary, if any
  * @param evidence the reason for the diagnosis at the last change
  * @param tags sorted; empty for views recorded before tags existed

@@ -8,6 +8,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 
 /**
  * The state of all clusters and regions at a past time.
+ *
  * @param clusters sorted by name
  * @param regions sorted by code
  * @param incidents newest first, each in its state at that time

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a node at a past time, as seen by one instance.
+ *
  * @param role {@code primary}, {@code standby}, or {@code unknown} if it had never responded
  * @param detail the reason for the state at the last change
  * @param timeline null if it did not respond

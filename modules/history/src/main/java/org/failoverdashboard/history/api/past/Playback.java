@@ -6,6 +6,7 @@ import org.failoverdashboard.history.api.charts.Chart;
 
 /**
  * A sequence of past states of a cluster, for playback in the web console.
+ *
  * @param frames each is valid until the next; the first is the state at {@code from}, if known
  * @param complete false if the frames were truncated
  * @param charts the metrics of each node

@@ -7,6 +7,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 
 /**
  * The result of replaying recorded decisions under another policy.
+ *
  * @param considered the number of snapshots read
  * @param beyond snapshots skipped because the two policies had already led to different actions
  * @param unreadable snapshots in an incompatible format

@@ -5,7 +5,7 @@ import java.util.function.UnaryOperator;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 import org.failoverdashboard.regions.api.policy.Policy;
 
-/** Decides again about recorded moments, under another policy, without any effect. */
+/** Replays recorded decisions under another policy, without side effects. */
 public interface Redecisions {
   /**
    * @param changed makes the other policy of the one that stood at a moment

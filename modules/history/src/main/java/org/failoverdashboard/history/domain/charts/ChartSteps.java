@@ -13,7 +13,8 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aggregates samples and rollups into time buckets of equal length. Each non-empty bucket becomes a chart point.
+ * Aggregates samples and rollups into time buckets of equal length. Each non-empty bucket becomes a
+ * chart point.
  */
 public final class ChartSteps {
   private final Instant from;

@@ -9,7 +9,8 @@ import org.failoverdashboard.history.api.charts.Chart.Point;
 import org.failoverdashboard.history.api.charts.Charts.Late;
 
 /**
- * Finds when a standby began to lag: after the last minute that stayed entirely within the limit. Intermittent lag therefore counts as continuous.
+ * Finds when a standby began to lag: after the last minute that stayed entirely within the limit.
+ * Intermittent lag therefore counts as continuous.
  */
 public final class Lateness {
   /** What is looked through first: most lag is younger. */

@@ -18,9 +18,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derives chart annotations from a cluster's events, with one per incident or restart.
- */
+/** Derives chart annotations from a cluster's events, with one per incident or restart. */
 public final class Marks {
   private static final String SUSPECTED = "incident.suspected";
   private static final String ORDERED = "incident.ordered";
@@ -110,7 +108,10 @@ public final class Marks {
         Duration away = Duration.between(stopped.at(), event.at());
         marks.add(
             new Mark(
-                stopped.at(), Kind.RESTART, node + " was unavailable for " + Amounts.time(away), null));
+                stopped.at(),
+                Kind.RESTART,
+                node + " was unavailable for " + Amounts.time(away),
+                null));
       }
     }
     gone.forEach((node, stopped) ->

@@ -16,9 +16,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Takes a sample of every monitored node. Not thread-safe.
- */
+/** Takes a sample of every monitored node. Not thread-safe. */
 public final class Sampler {
   private record Mark(int timeline, Lsn position, long nanos) {}
 

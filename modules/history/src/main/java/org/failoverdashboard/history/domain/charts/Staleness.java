@@ -6,8 +6,11 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Estimates a replica's lag in time by comparing its replay position with earlier WAL positions of the primary.
- * <p>Unlike with {@code pg_last_xact_replay_timestamp()}, an idle primary causes no apparent lag. The estimate grows while the primary is unreachable, because the replica may be missing changes.
+ * Estimates a replica's lag in time by comparing its replay position with earlier WAL positions of
+ * the primary.
+ *
+ * <p>Unlike with {@code pg_last_xact_replay_timestamp()}, an idle primary causes no apparent lag.
+ * The estimate grows while the primary is unreachable, because the replica may be missing changes.
  */
 public final class Staleness {
   private record Seen(long nanos, long position) {}

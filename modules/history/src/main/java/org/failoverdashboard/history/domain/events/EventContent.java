@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event in its storage format.
+ *
  * @param schemaVersion the payload version for this type, from 1
  * @param at truncated to PostgreSQL's microsecond precision
  * @param cause the event that caused this one, if known

@@ -9,7 +9,9 @@ import org.failoverdashboard.history.domain.past.ViewEvents;
 
 /**
  * Tracks the payload version of each event type and converts older payloads to the current version.
- * <p>Stored events are immutable. To change a payload, add an upcaster here and a sample of the new version to the tests.
+ *
+ * <p>Stored events are immutable. To change a payload, add an upcaster here and a sample of the new
+ * version to the tests.
  */
 public final class EventSchemas {
   public static final EventSchemas KNOWN =

@@ -13,7 +13,9 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes and verifies the hash chain that makes event streams tamper-evident. Each hash covers the event and the previous hash in its stream, so a change, deletion or insertion invalidates all later hashes.
+ * Computes and verifies the hash chain that makes event streams tamper-evident. Each hash covers
+ * the event and the previous hash in its stream, so a change, deletion or insertion invalidates all
+ * later hashes.
  */
 public final class HashChain {
   /** Before the first event of a stream. */

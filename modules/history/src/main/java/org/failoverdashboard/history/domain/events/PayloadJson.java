@@ -12,9 +12,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.util.Map;
 
-/**
- * Converts event payloads to and from JSON.
- */
+/** Converts event payloads to and from JSON. */
 public final class PayloadJson {
   private static final TypeReference<Map<String, Object>> OBJECT = new TypeReference<>() {};
 
@@ -48,7 +46,8 @@ public final class PayloadJson {
     try {
       return PLAIN.writeValueAsString(payload).replace(NUL, "\\ufffd");
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(
+          "The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -58,7 +57,8 @@ public final class PayloadJson {
       read.values().removeIf(value -> value == null);
       return read;
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(
+          "The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -66,7 +66,8 @@ public final class PayloadJson {
     try {
       return CANONICAL.readTree(payload);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("The payload is not valid JSON: " + e.getOriginalMessage(), e);
+      throw new IllegalArgumentException(
+          "The payload is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 

@@ -12,7 +12,10 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Describes the oldest events of a stream that retention deleted.
- * <p>The deletion is recorded in a stream that never expires, so the new start of the hash chain is also tamper-evident.
+ *
+ * <p>The deletion is recorded in a stream that never expires, so the new start of the hash chain is
+ * also tamper-evident.
+ *
  * @param end the last deleted event
  * @param events the number deleted in this run
  */

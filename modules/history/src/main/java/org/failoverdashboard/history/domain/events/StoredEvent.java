@@ -4,6 +4,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 
 /**
  * A row of the event table.
+ *
  * @param position the global position
  * @param version the position in its stream, from 1
  * @param hash computed by {@link HashChain}

@@ -20,9 +20,7 @@ import org.failoverdashboard.history.api.incidents.Incident.State;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Derives the state of an incident from its events.
- */
+/** Derives the state of an incident from its events. */
 public final class IncidentProjection {
   /** What the types of all events that tell of a phase begin with. */
   public static final String TYPE_PREFIX = "incident.";

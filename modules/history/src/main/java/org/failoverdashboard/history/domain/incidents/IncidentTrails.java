@@ -14,9 +14,7 @@ import java.util.UUID;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
-/**
- * Caches the events of recent and open incidents, without duplicates. Not thread-safe.
- */
+/** Caches the events of recent and open incidents, without duplicates. Not thread-safe. */
 public final class IncidentTrails {
   /**
    * The order of incidents: by their ids, which is that of their making (UUIDv7). Compared as text,

@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.errors.InvalidInputException.Violation;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Validates incident notes and follow-ups, and converts them to and from events.
- */
+/** Validates incident notes and follow-ups, and converts them to and from events. */
 public final class NoteEvents {
   public static final String NOTE = "incident.note_added";
   public static final String FOLLOW_UP = "incident.follow_up_added";

@@ -8,9 +8,7 @@ import java.util.Optional;
 import org.failoverdashboard.core.api.IncidentPhase;
 import org.failoverdashboard.history.api.incidents.Incident;
 
-/**
- * Computes the write downtime of a cluster from its incidents.
- */
+/** Computes the write downtime of a cluster from its incidents. */
 final class Outages {
   /** While it took no writes. */
   record Outage(Instant from, Instant to) {}

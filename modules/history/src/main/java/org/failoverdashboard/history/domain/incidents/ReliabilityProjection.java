@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Computes reliability statistics from incidents.
+ *
  * @param from before {@code to}
  * @param to not after {@code now}
  * @param objective the availability objective by cluster name, 0 to 1

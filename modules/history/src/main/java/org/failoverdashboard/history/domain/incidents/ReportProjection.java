@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Derives the sections of an incident report from events.
+ *
  * @param own the incident's events, oldest first
  * @param timeline those events and concurrent events of the cluster, oldest first
  */

@@ -13,8 +13,11 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the inventory state of a region or cluster from its events. Passwords and row versions are not included.
- * <p>A state is a JSON object with the field names of the change events. A cluster's state also contains its term, primary and nodes. It depends on no other stream.
+ * Rebuilds the inventory state of a region or cluster from its events. Passwords and row versions
+ * are not included.
+ *
+ * <p>A state is a JSON object with the field names of the change events. A cluster's state also
+ * contains its term, primary and nodes. It depends on no other stream.
  */
 public final class InventoryProjection {
   /** As fine as the database keeps it. */

@@ -11,7 +11,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a region or cluster at the last event deleted by retention. The inventory can be rebuilt from it and the remaining events.
+ * A snapshot of a region or cluster at the last event deleted by retention. The inventory can be
+ * rebuilt from it and the remaining events.
+ *
  * @param state in the format of {@link InventoryProjection}; null if the object had been deleted
  */
 public record KeptState(String stream, @Nullable Map<String, Object> state) {

@@ -13,9 +13,7 @@ import org.failoverdashboard.history.api.past.PastCluster;
 import org.failoverdashboard.history.api.past.PastNode;
 import org.failoverdashboard.history.api.past.PastNode.Numbers;
 
-/**
- * Computes cluster states at a past time from the preceding views and samples.
- */
+/** Computes cluster states at a past time from the preceding views and samples. */
 public final class PastProjection {
   /** Samples are taken once a second: after so long without one nobody was watching. */
   public static final Duration UNWATCHED_AFTER = Duration.ofSeconds(15);

@@ -10,7 +10,8 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs the regions at a past time by undoing later changes. Deleted regions cannot be restored, because the deletion event has no coordinates.
+ * Reconstructs the regions at a past time by undoing later changes. Deleted regions cannot be
+ * restored, because the deletion event has no coordinates.
  */
 public final class PastRegions {
   private static final String PREFIX = "inventory.region_";

@@ -24,12 +24,11 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs recorded moments through the same rules under another policy; a pure function of what was
- * recorded.
+ * Replays recorded decision snapshots through the rules under another policy.
  *
- * <p>Invariant: once only one of the two would have acted, nothing is compared any more until the
- * trouble has ended: from there on history would have been another. It has also ended where nothing
- * was recorded for longer than it ever takes while one lasts, since its end can be missing.
+ * <p>Once the policies lead to different actions, later snapshots of the same incident are skipped,
+ * because history would have diverged. A long gap also ends an incident, because its final snapshot
+ * can be missing.
  */
 public final class Redecider {
   /** Twice the longest pause between two records of one trouble. */

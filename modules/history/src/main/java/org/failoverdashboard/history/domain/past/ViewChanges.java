@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rate-limits the recording of cluster view changes.
- * <p>Only the newest view of a cluster can be pending, so writes and memory stay bounded when clusters flap.
+ *
+ * <p>Only the newest view of a cluster can be pending, so writes and memory stay bounded when
+ * clusters flap.
  */
 public final class ViewChanges {
   /** A failover and its end take some twenty. */

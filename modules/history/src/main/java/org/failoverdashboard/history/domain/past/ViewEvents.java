@@ -15,7 +15,8 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts cluster views to and from events. Each event contains the full view, so no earlier event is needed to read it.
+ * Converts cluster views to and from events. Each event contains the full view, so no earlier event
+ * is needed to read it.
  */
 public final class ViewEvents {
   /** The type of the event that tells how a view changed. */

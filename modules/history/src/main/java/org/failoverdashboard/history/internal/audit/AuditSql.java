@@ -8,7 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the SQL statements for audit searches.
- * <p>PostgreSQL estimates word frequency poorly and may scan or collect a million events for one page. A search therefore scans the newest events first and uses the word and object indexes only for rare terms. The word index is queried month by month, to limit the matches of a common prefix.
+ *
+ * <p>PostgreSQL estimates word frequency poorly and may scan or collect a million events for one
+ * page. A search therefore scans the newest events first and uses the word and object indexes only
+ * for rare terms. The word index is queried month by month, to limit the matches of a common
+ * prefix.
  */
 final class AuditSql {
   /** So many of the newest events are looked through one by one: 2 ms, or 20 where all hold it. */

@@ -8,9 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGStatement;
 
-/**
- * Builds a SQL statement together with its bind parameters.
- */
+/** Builds a SQL statement together with its bind parameters. */
 final class SqlText {
   private final StringBuilder sql = new StringBuilder();
   private final List<Object> parameters = new ArrayList<>();

@@ -15,9 +15,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.internal.events.EventReader;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Searches the audit log in the control database.
- */
+/** Searches the audit log in the control database. */
 public final class StoredAudit implements Audit {
   private static final int ROWS_AT_A_TIME = 1_000;
 

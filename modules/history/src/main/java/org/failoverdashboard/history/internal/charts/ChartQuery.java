@@ -16,7 +16,9 @@ import org.failoverdashboard.history.domain.charts.ChartSteps;
 import org.failoverdashboard.history.internal.samples.SamplePartitions;
 
 /**
- * Reads one time series, filling its recent end from progressively finer resolutions. Each resolution has its own statement, so that PostgreSQL can prune partitions and reads only the missing range.
+ * Reads one time series, filling its recent end from progressively finer resolutions. Each
+ * resolution has its own statement, so that PostgreSQL can prune partitions and reads only the
+ * missing range.
  */
 public record ChartQuery(Connection connection, int series, Instant to, Duration step) {
   private static final List<String> METRICS =

@@ -31,9 +31,7 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads charts from stored samples at a resolution that suits the time range.
- */
+/** Reads charts from stored samples at a resolution that suits the time range. */
 public final class ChartReader implements Charts {
   private static final int DAYS = 7;
 
@@ -70,7 +68,8 @@ public final class ChartReader implements Charts {
   @Override
   public Chart chart(NodeId node, @Nullable String wanted, Instant from, Instant to, int points) {
     if (!from.isBefore(to) || points < 1 || points > MAX_POINTS) {
-      throw new IllegalArgumentException("Invalid chart request for " + points + " points: " + from + " " + to);
+      throw new IllegalArgumentException(
+          "Invalid chart request for " + points + " points: " + from + " " + to);
     }
     try (Connection connection = control.getConnection()) {
       Optional<Series> series = series(connection, node, wanted);

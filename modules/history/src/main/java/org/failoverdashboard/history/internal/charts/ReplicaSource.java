@@ -17,7 +17,8 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data source for read-only queries that prefers the control database's read replica. It uses the primary if the replica lags too much, and the lagging replica if the primary is unavailable.
+ * A data source for read-only queries that prefers the control database's read replica. It uses the
+ * primary if the replica lags too much, and the lagging replica if the primary is unavailable.
  */
 public final class ReplicaSource implements DataSource, ReportSource {
   private static final Logger LOG = System.getLogger(ReplicaSource.class.getName());

@@ -11,7 +11,8 @@ import org.failoverdashboard.history.domain.events.HashChain.Link;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Reads the anchors at which hash chains start after retention, and checks them against the retention log.
+ * Reads the anchors at which hash chains start after retention, and checks them against the
+ * retention log.
  */
 final class AnchorReader {
   /**

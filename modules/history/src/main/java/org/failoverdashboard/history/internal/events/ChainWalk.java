@@ -22,7 +22,9 @@ import org.failoverdashboard.regions.api.secrets.Sha256;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the hash chain of every event stream. A stream shortened by retention starts at the hash of its last deleted event.
+ * Verifies the hash chain of every event stream. A stream shortened by retention starts at the hash
+ * of its last deleted event.
+ *
  * <p>Memory use is limited to one page of events plus the stream names and anchors.
  */
 public final class ChainWalk {

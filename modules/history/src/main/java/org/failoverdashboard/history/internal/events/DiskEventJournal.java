@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.failoverdashboard.history.domain.events.EventContent;
 
-/**
- * Buffers events in a file and flushes every append to disk.
- */
+/** Buffers events in a file and flushes every append to disk. */
 public final class DiskEventJournal implements EventJournal, AutoCloseable {
   private static final Logger LOG = System.getLogger(DiskEventJournal.class.getName());
 

@@ -15,8 +15,12 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A size-limited FIFO queue of checksummed records in a local file. One thread uses it; any thread may read its counters.
- * <p>A partial record left by a crash is truncated on opening. Space is reclaimed when the queue becomes empty. The read position is not persisted, so consumers must handle duplicates after a crash.
+ * A size-limited FIFO queue of checksummed records in a local file. One thread uses it; any thread
+ * may read its counters.
+ *
+ * <p>A partial record left by a crash is truncated on opening. Space is reclaimed when the queue
+ * becomes empty. The read position is not persisted, so consumers must handle duplicates after a
+ * crash.
  */
 @SuppressWarnings(
     "NonAtomicVolatileUpdate") // The numbers are written by the one thread that uses it.
@@ -137,7 +141,7 @@ public final class DiskJournal implements AutoCloseable {
       LOG.log(
           Level.WARNING,
           "{0} ends with {1} bytes that are not a valid record. The file is truncated;"
-+ " the original is saved as {2}.",
+              + " the original is saved as {2}.",
           file,
           size - position,
           aside);

@@ -24,7 +24,10 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Appends to the {@code event} table.
- * <p>A lock serializes appends across all instances, so versions have no gaps, chains do not fork, and positions become visible in order. Existing event IDs are skipped, so a batch can be retried when its outcome is unknown.
+ *
+ * <p>A lock serializes appends across all instances, so versions have no gaps, chains do not fork,
+ * and positions become visible in order. Existing event IDs are skipped, so a batch can be retried
+ * when its outcome is unknown.
  */
 public final class EventAppender {
   /** Any number that nobody else locks: "history" in ASCII. */

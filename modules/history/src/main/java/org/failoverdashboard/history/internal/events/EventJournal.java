@@ -3,9 +3,7 @@ package org.failoverdashboard.history.internal.events;
 import java.util.List;
 import org.failoverdashboard.history.domain.events.EventContent;
 
-/**
- * Buffers events while the control database is unavailable. Used by one thread.
- */
+/** Buffers events while the control database is unavailable. Used by one thread. */
 public interface EventJournal {
   /** Whether they are kept, all of them, whatever becomes of this program. */
   boolean keep(List<EventContent> events);

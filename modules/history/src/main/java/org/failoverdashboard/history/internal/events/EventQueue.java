@@ -16,7 +16,10 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * A bounded queue of events waiting to be stored, with one producer at a time and one consumer.
- * <p>The limit includes events that are being written. A full queue drops and counts new events, so the queued sequence has no gaps. View events may use only the first quarter of the capacity, because they are numerous during incidents and less important.
+ *
+ * <p>The limit includes events that are being written. A full queue drops and counts new events, so
+ * the queued sequence has no gaps. View events may use only the first quarter of the capacity,
+ * because they are numerous during incidents and less important.
  */
 @OneInstance
 public final class EventQueue {

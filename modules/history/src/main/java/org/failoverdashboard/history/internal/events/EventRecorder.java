@@ -7,6 +7,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Adds new events to the in-memory history and the write queue. View events are only queued.
+ *
  * <p>One lock covers both steps, so memory and the store have the same order.
  */
 @OneInstance

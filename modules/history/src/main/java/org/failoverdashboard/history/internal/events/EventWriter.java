@@ -18,12 +18,11 @@ import org.failoverdashboard.regions.api.time.Backoff;
 import org.failoverdashboard.regions.api.time.Time;
 
 /**
- * Carries events from the queue to the store, and what other observers stored into memory.
+ * Writes queued events to the store and loads the events of other instances into memory.
  *
- * <p>Invariant: a batch is taken only after the one before it is in the store or, while the control
- * database is away, in the journal on disk; while the journal holds anything, it goes first. The
- * store knows events by their ids. So every event is written once, in order, however often the
- * control database goes away in between, or this program ends.
+ * <p>A batch is taken only after the previous one is stored or journaled, and the journal is
+ * drained first. The store ignores duplicate IDs. Each event is therefore written once and in
+ * order, across outages and restarts.
  */
 public final class EventWriter implements Runnable, EventBacklog, Durability {
   private static final Logger LOG = System.getLogger(EventWriter.class.getName());
@@ -155,7 +154,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
       return true;
     } catch (SQLException e) {
       SQLException because = Sql.withoutRows(e);
-      database.silent("The control database does not take events: " + because.getMessage());
+      database.silent("Cannot write events to the control database: " + because.getMessage());
       missed(because);
     } catch (RuntimeException e) {
       // Nothing may end the only writer.
@@ -254,7 +253,7 @@ public final class EventWriter implements Runnable, EventBacklog, Durability {
     if (storing) {
       LOG.log(
           Level.WARNING,
-          "Events cannot be stored; they wait in {0} and are tried again: {1}",
+          "Cannot store events. They are buffered in {0} and will be retried: {1}",
           journal,
           because);
     }

@@ -22,8 +22,12 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Appends events in the caller's transaction and closes abandoned incidents.
- * <p>Deleting a cluster closes its incidents. Incidents that were not yet stored then, or that an earlier release left open, are closed later.
- * <p>If the end of an incident was lost in a crash or a restore, the incident ends at the time when its cluster was next seen to accept writes.
+ *
+ * <p>Deleting a cluster closes its incidents. Incidents that were not yet stored then, or that an
+ * earlier release left open, are closed later.
+ *
+ * <p>If the end of an incident was lost in a crash or a restore, the incident ends at the time when
+ * its cluster was next seen to accept writes.
  */
 @OneInstance
 public final class JdbcEventStore implements EventStore {
@@ -128,7 +132,8 @@ public final class JdbcEventStore implements EventStore {
   }
 
   private List<DomainEvent> seenWell(Connection connection) throws SQLException {
-    String reason = "the cluster recovered, but no instance recorded the end of the incident at the time";
+    String reason =
+        "the cluster recovered, but no instance recorded the end of the incident at the time";
     return ends(connection, SEEN_WELL, IncidentPhase.RECOVERED, reason);
   }
 

@@ -14,6 +14,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
  * Caches recent events and recent or open incidents, including events that are not yet stored.
+ *
  * <p>Each event appears once, in arrival order. Events loaded at startup precede newer ones.
  */
 public final class RecentHistory {

@@ -17,7 +17,8 @@ import org.failoverdashboard.history.domain.incidents.IncidentTrails;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
 /**
- * Loads recent events into memory at startup, then polls for events appended by any instance. Used by one thread.
+ * Loads recent events into memory at startup, then polls for events appended by any instance. Used
+ * by one thread.
  */
 public final class StoreFollower {
   private static final int PAGE = 500;

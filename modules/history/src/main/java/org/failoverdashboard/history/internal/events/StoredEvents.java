@@ -12,9 +12,7 @@ import org.failoverdashboard.history.api.events.RecordedEvent;
 import org.failoverdashboard.history.domain.events.StoredEvent;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves recent events from memory and paginated events from the store.
- */
+/** Serves recent events from memory and paginated events from the store. */
 @Dependent
 public final class StoredEvents implements EventLog {
   private final EventReader reader;

@@ -15,7 +15,9 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Stores subscription positions in the control database.
- * <p>All matching events up to a stored position have been delivered. Positions become visible in order, so no earlier event can appear later.
+ *
+ * <p>All matching events up to a stored position have been delivered. Positions become visible in
+ * order, so no earlier event can appear later.
  */
 @OneInstance
 public final class StoredSubscriptions implements Subscriptions {

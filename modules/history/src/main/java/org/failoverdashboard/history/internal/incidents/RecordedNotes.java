@@ -24,9 +24,7 @@ import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Records incident notes, acknowledgements and follow-ups in the cluster's event stream.
- */
+/** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
 public final class RecordedNotes implements IncidentNotes {
   /** While a cluster fails over, its history moves on all the time. */
   private static final int ATTEMPTS = 10;
@@ -67,12 +65,18 @@ public final class RecordedNotes implements IncidentNotes {
   public void take(UUID incident, Actor by) {
     Incident taken = incident(incident);
     if (taken.endedAt() != null) {
-      throw new InvalidInputException("id", "refers to an incident that has ended and can no longer be acknowledged");
+      throw new InvalidInputException(
+          "id", "refers to an incident that has ended and can no longer be acknowledged");
     }
     Incident.Holder before = taken.holder();
     if (before == null || !before.by().equals(by)) {
       String from = before == null ? "" : ", taking over from " + before.by().name();
-      tell(taken, IncidentProjection.TAKEN, by, by.name() + " acknowledged the incident" + from, Map.of());
+      tell(
+          taken,
+          IncidentProjection.TAKEN,
+          by,
+          by.name() + " acknowledged the incident" + from,
+          Map.of());
     }
   }
 

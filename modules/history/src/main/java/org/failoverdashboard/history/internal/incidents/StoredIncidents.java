@@ -22,9 +22,7 @@ import org.failoverdashboard.history.internal.events.StoreFollower;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Serves recent incidents from memory and older ones from the store.
- */
+/** Serves recent incidents from memory and older ones from the store. */
 @Dependent
 public final class StoredIncidents implements Incidents {
   private final EventReader reader;

@@ -24,9 +24,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes reliability statistics from stored and in-memory incidents.
- */
+/** Computes reliability statistics from stored and in-memory incidents. */
 @OneInstance
 public final class StoredReliabilities implements Reliabilities {
   /** Whatever began before that and has not ended is in memory. */

@@ -26,9 +26,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Inventory;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Builds incident reports from stored events, pending events and samples.
- */
+/** Builds incident reports from stored events, pending events and samples. */
 public final class StoredReports implements IncidentReports {
   /** What happened so shortly before and after belongs to the story, too. */
   private static final Duration MARGIN = Duration.ofSeconds(30);

@@ -15,9 +15,7 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
-/**
- * Rebuilds the inventory from events and compares it with the inventory tables.
- */
+/** Rebuilds the inventory from events and compares it with the inventory tables. */
 public final class InventoryReplay {
   private static final int PAGE = 1_000;
 

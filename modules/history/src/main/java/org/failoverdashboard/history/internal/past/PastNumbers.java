@@ -23,9 +23,7 @@ import org.failoverdashboard.history.domain.past.PastProjection.Series;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads node metrics at a past time, at the finest resolution still retained.
- */
+/** Reads node metrics at a past time, at the finest resolution still retained. */
 public final class PastNumbers {
   private static final String RAW =
       """

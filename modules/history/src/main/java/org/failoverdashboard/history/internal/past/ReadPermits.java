@@ -6,9 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.failoverdashboard.history.api.HistoryUnavailableException;
 
-/**
- * Limits concurrent memory-intensive history queries, so that they cannot starve a failover.
- */
+/** Limits concurrent memory-intensive history queries, so that they cannot starve a failover. */
 public final class ReadPermits {
   private final Semaphore free;
   private final Duration patience;

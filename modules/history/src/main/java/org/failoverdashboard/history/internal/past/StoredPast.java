@@ -34,9 +34,7 @@ import org.failoverdashboard.regions.api.inventory.Region;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reconstructs past states from stored views, events and samples.
- */
+/** Reconstructs past states from stored views, events and samples. */
 public final class StoredPast implements Past {
   private static final int INCIDENTS = 20;
   private static final int EVENTS = 60;

@@ -14,12 +14,7 @@ import org.failoverdashboard.history.domain.past.Redecider;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.policy.Policy;
 
-/**
- * Decides again about what the store holds.
- *
- * <p>Invariant: whoever does so has one snapshot in memory as more than text, since thousands of
- * them are large.
- */
+/** Replays stored decision snapshots. It deserializes one at a time to limit memory use. */
 public final class StoredRedecisions implements Redecisions {
   private static final int MOST = 2_000;
 

@@ -12,7 +12,7 @@ import org.failoverdashboard.history.internal.events.EventReader;
 import org.failoverdashboard.regions.api.postgres.Sql;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the views that were recorded of clusters, by the index made for them. */
+/** Reads recorded cluster views from the event store. */
 public final class ViewReader {
   private static final String TYPE = "type = 'cluster.view_changed'";
 

@@ -17,9 +17,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.time.Ids;
 import org.failoverdashboard.regions.api.time.Time;
 
-/**
- * Records changes of this instance's cluster views for point-in-time queries.
- */
+/** Records changes of this instance's cluster views for point-in-time queries. */
 @OneInstance
 public final class ViewRecorder {
   private final ViewChanges changes;

@@ -31,8 +31,11 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes expired events. A database function selects them and serializes the calls of all instances.
- * <p>The deletion, the new chain anchors, the inventory snapshots and the retention events are one transaction.
+ * Deletes expired events. A database function selects them and serializes the calls of all
+ * instances.
+ *
+ * <p>The deletion, the new chain anchors, the inventory snapshots and the retention events are one
+ * transaction.
  */
 @OneInstance
 public final class EventRetention {

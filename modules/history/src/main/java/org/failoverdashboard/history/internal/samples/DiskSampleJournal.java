@@ -48,7 +48,8 @@ public final class DiskSampleJournal implements SampleJournal, AutoCloseable {
       samples += kept ? batch.size() : 0;
       return kept;
     } catch (IOException e) {
-      LOG.log(Level.ERROR, "Samples are buffered in memory only: " + file + " cannot be written", e);
+      LOG.log(
+          Level.ERROR, "Samples are buffered in memory only: " + file + " cannot be written", e);
       return false;
     }
   }

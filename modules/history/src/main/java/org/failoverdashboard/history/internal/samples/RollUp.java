@@ -12,8 +12,13 @@ import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
  * Aggregates raw samples into minute and hour rollups. Several instances may run it concurrently.
- * <p>A bucket's marker is locked before its samples are read and deleted in the same transaction. Sample writers lock the same marker, so their samples are either included or make the bucket due again.
- * <p>A rollup is replaced only by one with at least as many samples. Late samples from a journal therefore cannot overwrite a rollup whose raw samples have expired.
+ *
+ * <p>A bucket's marker is locked before its samples are read and deleted in the same transaction.
+ * Sample writers lock the same marker, so their samples are either included or make the bucket due
+ * again.
+ *
+ * <p>A rollup is replaced only by one with at least as many samples. Late samples from a journal
+ * therefore cannot overwrite a rollup whose raw samples have expired.
  */
 public final class RollUp {
   /** Samples of a bucket may come so much later than its end, by the server's clock. */

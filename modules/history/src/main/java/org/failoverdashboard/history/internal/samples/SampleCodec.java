@@ -11,7 +11,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes samples in a fixed-length binary format. The format omits commit latency, to stay compatible with earlier releases.
+ * Encodes samples in a fixed-length binary format. The format omits commit latency, to stay
+ * compatible with earlier releases.
  */
 public final class SampleCodec {
   /** A node's id, a time, four values and what is known. */
@@ -42,7 +43,8 @@ public final class SampleCodec {
 
   public static List<Sample> read(byte[] bytes) {
     if (bytes.length % BYTES != 0) {
-      throw new IllegalArgumentException(bytes.length + " bytes is not a multiple of the sample size");
+      throw new IllegalArgumentException(
+          bytes.length + " bytes is not a multiple of the sample size");
     }
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     List<Sample> samples = new ArrayList<>(bytes.length / BYTES);

@@ -3,9 +3,7 @@ package org.failoverdashboard.history.internal.samples;
 import java.util.List;
 import org.failoverdashboard.history.api.charts.Sample;
 
-/**
- * Buffers samples while the control database is unavailable. Used by one thread.
- */
+/** Buffers samples while the control database is unavailable. Used by one thread. */
 public interface SampleJournal {
   /** Whether they are kept, all of them. */
   boolean keep(List<Sample> samples);

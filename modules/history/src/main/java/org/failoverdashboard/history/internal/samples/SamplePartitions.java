@@ -13,7 +13,8 @@ import org.failoverdashboard.history.api.charts.SampleLevel;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Creates and drops sample partitions through database functions, so that the application needs no DDL privileges.
+ * Creates and drops sample partitions through database functions, so that the application needs no
+ * DDL privileges.
  */
 public final class SamplePartitions {
   /** More than any batch reaches over, so that a wild clock makes no thousands of tables. */

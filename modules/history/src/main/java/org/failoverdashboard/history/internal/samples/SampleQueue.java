@@ -11,9 +11,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.failoverdashboard.history.api.charts.Sample;
 import org.failoverdashboard.regions.api.OneInstance;
 
-/**
- * A bounded queue of samples waiting to be stored. A full queue drops and counts new samples.
- */
+/** A bounded queue of samples waiting to be stored. A full queue drops and counts new samples. */
 @OneInstance
 public final class SampleQueue {
   private final int bound;

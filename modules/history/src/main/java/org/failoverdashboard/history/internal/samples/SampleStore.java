@@ -26,7 +26,9 @@ import org.postgresql.PGConnection;
 
 /**
  * Writes the samples of one instance. Used by one thread.
- * <p>The same transaction marks their minutes and hours for rollup, so late samples are also aggregated.
+ *
+ * <p>The same transaction marks their minutes and hours for rollup, so late samples are also
+ * aggregated.
  */
 public final class SampleStore {
   private static final String DUE =

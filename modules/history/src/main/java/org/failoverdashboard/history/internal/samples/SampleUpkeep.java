@@ -20,6 +20,7 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Runs partition creation, rollup and retention for samples. All instances can run it safely.
+ *
  * <p>Samples are retained from one hour before the oldest open incident.
  */
 @OneInstance

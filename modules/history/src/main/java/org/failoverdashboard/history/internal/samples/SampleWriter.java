@@ -12,7 +12,9 @@ import org.failoverdashboard.regions.api.time.Time;
 
 /**
  * Writes queued samples to the store.
- * <p>A batch is taken only after the previous one is stored or journaled. Retried and journaled batches skip existing rows, so each sample is written once.
+ *
+ * <p>A batch is taken only after the previous one is stored or journaled. Retried and journaled
+ * batches skip existing rows, so each sample is written once.
  */
 public final class SampleWriter implements Runnable, SampleBacklog {
   private static final Logger LOG = System.getLogger(SampleWriter.class.getName());

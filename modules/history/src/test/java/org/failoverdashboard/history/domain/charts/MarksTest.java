@@ -64,7 +64,7 @@ class MarksTest {
 
     assertThat(marks)
         .extracting(Mark::text)
-        .containsExactly("orders-us was unavailable for 5 s", "orders-us went away");
+        .containsExactly("orders-us was unavailable for 5 s", "orders-us became unavailable");
   }
 
   @Test

@@ -49,7 +49,7 @@ class HashChainTest {
 
     Break found = HashChain.firstBreak(stored).orElseThrow();
     assertThat(found.event()).isEqualTo(next);
-    assertThat(found.reason()).contains("version 3 where 2 is due");
+    assertThat(found.reason()).contains("version 3, but 2 was expected");
   }
 
   @Test
