@@ -98,7 +98,9 @@ public final class ControlServer implements AutoCloseable {
     return settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME);
   }
 
-  /** Whoever makes tables: the owner if one is named, else the program's user. */
+  /**
+ * Connects as the owner role if one is configured, otherwise as the runtime role.
+ */
   static DataSource givenOwner(ProgramSettings settings) {
     return settings
         .given("FAILOVER_DB_OWNER_USER")

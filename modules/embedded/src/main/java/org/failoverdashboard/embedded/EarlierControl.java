@@ -37,11 +37,9 @@ public final class EarlierControl {
   }
 
   /**
-   * The one that a start finds; empty also where its programs are gone: then the present server
-   * refuses the data, and says what to do.
-   *
-   * @param cache where the release that wrote it unpacked its programs
-   */
+ * Finds an outdated database. Returns empty if its binaries are missing; the current server then rejects the data with instructions.
+ * @param cache contains the binaries of earlier releases
+ */
   public static Optional<EarlierControl> find(ProgramSettings settings, BinaryCache cache) {
     if (!settings.hasOwnDatabase()) {
       return Optional.empty();
@@ -73,7 +71,9 @@ public final class EarlierControl {
     return place.resolve(BACKUP);
   }
 
-  /** Starts it by its own programs. */
+  /**
+ * Starts the database with the binaries of its own version.
+ */
   public ControlServer open(Time time) throws IOException {
     refuseSecondCopy();
     BinaryCache.deleteTree(place.resolveSibling(NEXT));
@@ -87,12 +87,16 @@ public final class EarlierControl {
         new PostgresServer(present.installedIn(programs), time), ControlRoles.OWNER, secrets);
   }
 
-  /** The one that gets its place. */
+  /**
+ * Creates the replacement database.
+ */
   public NewControlServer successor(Time time) {
     return NewControlServer.begin(settings, time);
   }
 
-  /** The program got ready with what came of one: the next start removes the copy. */
+  /**
+ * Marks the upgrade as successful, so that the next start deletes the old copy.
+ */
   public static void prove(ProgramSettings settings) {
     Path place = settings.directory().resolve("control");
     try {
@@ -104,7 +108,9 @@ public final class EarlierControl {
     }
   }
 
-  /** Gives a whole one its place; what has that is kept under the name of its version. */
+  /**
+ * Moves a complete database into place and keeps the previous one under its version number.
+ */
   static void replace(Path place, Path by) throws IOException {
     Path next = place.resolveSibling(NEXT);
     Files.move(by, next, StandardCopyOption.ATOMIC_MOVE);

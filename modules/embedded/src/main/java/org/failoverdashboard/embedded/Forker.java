@@ -44,10 +44,8 @@ final class Forker {
   private Forker() {}
 
   /**
-   * Whether it has the option, which came with util-linux 2.33 (its release notes): RHEL 8 and
-   * Ubuntu 18.04 have an earlier one. The program holds what its {@code --help} says, and reading
-   * it takes less than running it.
-   */
+ * Checks for {@code --pdeathsig}, added in util-linux 2.33 and missing in RHEL 8 and Ubuntu 18.04. Searching the binary is faster than running it.
+ */
   static boolean sendsParentDeathSignal(Path setpriv) {
     try {
       return Files.isExecutable(setpriv)

@@ -162,9 +162,8 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * A sentence where this machine does not have the address at which a server is told to listen:
-   * Liberty goes on without.
-   */
+ * Returns a warning if the listen address is not local. Liberty would start without that listener.
+ */
   public static Optional<String> strangeAddress(String scheme, Map<String, String> variables) {
     String host = host(scheme, variables);
     return refusal(host, 0).isEmpty()
@@ -236,7 +235,9 @@ public final class LibertyServer implements AutoCloseable {
     return health().filter(answer -> answer.statusCode() == 200).isPresent();
   }
 
-  /** Why it cannot use its control database, although that answers; empty where it can. */
+  /**
+ * Returns why the reachable control database cannot be used; otherwise an empty string.
+ */
   public String refused() {
     if (health().filter(answer -> answer.body().contains("\"FAILED\"")).isEmpty()) {
       return "";
@@ -271,7 +272,9 @@ public final class LibertyServer implements AutoCloseable {
     return running != null && running.isAlive();
   }
 
-  /** It freezes, as in the worst pause for collecting garbage; connections stay open. */
+  /**
+ * Suspends the server. Connections stay open but get no response.
+ */
   public void pause() {
     running().signal(Signal.STOP);
   }
@@ -282,10 +285,9 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * Returns when it has ended, whoever ended it.
-   *
-   * @return how, with what it said last: the next start deletes its log
-   */
+ * Waits for the process to exit.
+ * @return an exception with the end of the log, which the next start deletes
+ */
   public EmbeddedServerException awaitEnd() {
     ChildProcess running = Objects.requireNonNull(process, "Liberty was not started");
     while (!running.awaitExit(Duration.ofDays(1))) {
@@ -386,7 +388,9 @@ public final class LibertyServer implements AutoCloseable {
     return command;
   }
 
-  /** A fleet that nobody has counted may be a large one. */
+  /**
+ * Assumes a large fleet if the size is unknown.
+ */
   private boolean isFleetSmall() {
     String tuning = settings.environment().getOrDefault(TUNING, "").strip();
     return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
@@ -449,12 +453,8 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * What the console changes: in the administrator's directory, or in the program's where that one
-   * is not the program's to write to, as that of a Debian package or of a container.
-   *
-   * @param conf the administrator's directory
-   * @param outputDirectory of the server
-   */
+ * Returns the configuration file that Admin Center edits. It is in the output directory if the configuration directory is read-only, as in a Debian package or a container.
+ */
   public static Path ownSettings(Path conf, Path outputDirectory) {
     Path own = conf.resolve(OWN);
     Path kept = outputDirectory.resolve("conf").resolve(OWN);
@@ -501,7 +501,9 @@ public final class LibertyServer implements AutoCloseable {
     throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.taken(port, variable));
   }
 
-  /** Why nobody can listen there; empty if one can. */
+  /**
+ * Returns the bind error, or an empty string if the address is available.
+ */
   private static String refusal(String host, int port) {
     boolean any = ANY.matcher(host).matches();
     try (ServerSocket socket = new ServerSocket()) {

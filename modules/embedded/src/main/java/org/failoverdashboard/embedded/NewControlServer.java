@@ -74,9 +74,8 @@ public final class NewControlServer implements AutoCloseable {
   }
 
   /**
-   * Gives the program's user its rights on today's tables. The program does so as it starts, but
-   * its tools may be asked before. A user that is not made yet gets them then.
-   */
+ * Grants the runtime role its privileges, so that CLI commands work before the first start. A role that does not exist yet gets them at startup.
+ */
   public void grantDailyWork() throws SQLException {
     try (Connection connection = source.getConnection()) {
       String sql = "select grant_daily_work(rolname) from pg_roles where rolname = ?::name";
@@ -84,7 +83,9 @@ public final class NewControlServer implements AutoCloseable {
     }
   }
 
-  /** All of it is there. */
+  /**
+ * Marks the database as complete.
+ */
   public void keep() {
     kept = true;
   }

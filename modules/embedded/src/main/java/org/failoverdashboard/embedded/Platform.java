@@ -25,15 +25,10 @@ public final class Platform {
   }
 
   /**
-   * Keeps root from leaving files in a directory of another user, such as that of a service, who
-   * could not read them and would not start any more.
-   *
-   * <p>In a container root may well do so, on a volume of whomever: there is no service
-   * (sd_booted(3)). Nor is root kept from what it has run before, or from a directory whose owner
-   * has no name, or is nobody, whom NFS makes of root (exports(5), {@code root_squash}).
-   *
-   * @throws EmbeddedServerException with whom to be instead
-   */
+ * Prevents root from creating files that a service user could not read.
+ * <p>The check is skipped without systemd (sd_booted(3)), for directories that root has used before, and for unnamed owners or {@code nobody} (exports(5), {@code root_squash}).
+ * @throws EmbeddedServerException naming the user to run as
+ */
   public static void refuseRoot(Path directory) {
     refuseRoot(directory, Files.isDirectory(Path.of("/run/systemd/system")));
   }
@@ -74,7 +69,9 @@ public final class Platform {
     }
   }
 
-  /** What an observer is called that is given no other name. */
+  /**
+ * Returns the host name, which is the default instance name.
+ */
   public static String hostName() {
     try {
       return InetAddress.getLocalHost().getHostName();

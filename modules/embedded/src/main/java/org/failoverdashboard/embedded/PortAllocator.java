@@ -31,10 +31,9 @@ public final class PortAllocator {
   }
 
   /**
-   * A port on which nobody listens now.
-   *
-   * @throws IllegalStateException when every port was given or is taken
-   */
+ * Returns a free port.
+ * @throws IllegalStateException if none is left
+ */
   public synchronized int next() {
     for (int attempt = 0; attempt < 10 * (END - FIRST); attempt++) {
       int port = random.nextInt(FIRST, END);

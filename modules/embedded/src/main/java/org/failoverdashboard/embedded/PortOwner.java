@@ -13,7 +13,9 @@ final class PortOwner {
 
   private PortOwner() {}
 
-  /** A sentence for people: the port is taken, by whom, and how to choose another. */
+  /**
+ * Returns an error message that names the port's owner and the setting to change.
+ */
   static String taken(int port, String variable) {
     return "Port "
         + port

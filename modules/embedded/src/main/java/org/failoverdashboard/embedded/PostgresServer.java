@@ -168,7 +168,9 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /** The host freezes: connections stay open and nobody answers. */
+  /**
+ * Suspends the server. Connections stay open but get no response.
+ */
   public void pause() {
     running().signalTree(Signal.STOP);
   }
@@ -190,9 +192,8 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * A connection of the superuser; close it. A standby answers nobody whose transactions are
-   * serializable, as a server's default may have it (PostgreSQL manual, 26.4.5).
-   */
+ * Opens a superuser connection. It uses read committed, because a standby rejects serializable transactions (PostgreSQL manual, 26.4.5).
+ */
   public Connection connect(String database) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("options", "-c default_transaction_isolation=read\\ committed");

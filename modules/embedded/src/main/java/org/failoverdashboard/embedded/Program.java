@@ -19,7 +19,9 @@ public final class Program implements AutoCloseable {
   /** For a new control database with its first WAL, Liberty's caches and some logs. */
   private static final long MEGABYTES = 250;
 
-  /** For what others run: so many times so long. */
+  /**
+ * The number of waits for external dependencies.
+ */
   private static final int ROUNDS = 12;
 
   private static final Duration ROUND = Duration.ofSeconds(10);
@@ -49,11 +51,9 @@ public final class Program implements AutoCloseable {
   }
 
   /**
-   * Refuses to start without the room, the ports and the address that it takes to get ready, before
-   * anything is made.
-   *
-   * @throws EmbeddedServerException with a sentence for people
-   */
+ * Checks disk space, ports and the listen address before anything is created.
+ * @throws EmbeddedServerException if a check fails
+ */
   public static void require(ProgramSettings settings) {
     DiskSpace.require(settings.directory(), MEGABYTES, "Failover Dashboard");
     LibertyServer.refusePorts(settings.environment(), settings.httpPort(), settings.httpsPort());
@@ -65,16 +65,17 @@ public final class Program implements AutoCloseable {
     }
   }
 
-  /** What others run may be away, and an observer works without. */
+  /**
+ * An instance may start while external dependencies are unavailable.
+ */
   private static boolean hasToGetReady(ProgramSettings settings) {
     return settings.hasOwnDatabase() && settings.hasOwnRedis();
   }
 
   /**
-   * Starts everything; the application comes up in the background, see {@link #awaitReady}.
-   *
-   * @throws EmbeddedServerException with a sentence for people; nothing is left running
-   */
+ * Starts all processes without waiting for the application; see {@link #awaitReady}.
+ * @throws EmbeddedServerException after stopping all processes, if one fails to start
+ */
   public static Program start(ProgramSettings settings, Time time) {
     require(settings);
     ProgramSecrets.requireThoseOf(settings);
@@ -99,12 +100,9 @@ public final class Program implements AutoCloseable {
   }
 
   /**
-   * Returns when the application is ready, or has waited a while for a control database or Redis
-   * that others run. Waits less for a database that {@link LibertyServer#refused refuses} it, which
-   * is mended by people.
-   *
-   * @return whether it got ready
-   */
+ * Waits for readiness, with a limit if dependencies are external. It returns early on a {@link LibertyServer#refused database error} that an administrator must fix.
+ * @return whether the application is ready
+ */
   public boolean awaitUsable() {
     boolean ready = false;
     for (int round = 0; !ready && round < ROUNDS && liberty.refused().isEmpty(); round++) {

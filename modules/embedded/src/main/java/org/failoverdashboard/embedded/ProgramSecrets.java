@@ -43,7 +43,9 @@ public record ProgramSecrets(
   private static final int KEY_BYTES = 32;
   private static final String HMAC = "HmacSHA256";
 
-  /** Longer than a session may last: whoever was away meanwhile is not signed out. */
+  /**
+ * Longer than any session, so that a key rotation signs out no user.
+ */
   private static final Duration PREVIOUS_KEPT = Duration.ofDays(1);
 
   /** Those in the directory; generated and written there the first time. */
@@ -81,7 +83,9 @@ public record ProgramSecrets(
     known.withKeys(known.secretKey(), known.previousKey(), now, directory);
   }
 
-  /** Those in the directory; a previous key that nobody needs any more is forgotten. */
+  /**
+ * Loads the secrets and discards an expired previous key.
+ */
   static ProgramSecrets toStartWith(Path directory, Instant now) {
     ProgramSecrets known = in(directory);
     Instant since = known.replacedAt();
@@ -144,9 +148,8 @@ public record ProgramSecrets(
   }
 
   /**
-   * Of a role of the embedded control database, or of who reads the metrics: the same at every
-   * start, and made from the superuser's, which cannot be made from it.
-   */
+ * Derives a stable password for a database role or the metrics user. The superuser's password cannot be recovered from it.
+ */
   public String passwordOf(String role) {
     try {
       Mac mac = Mac.getInstance(HMAC);

@@ -26,7 +26,9 @@ public record ProgramSettings(
     environment = Map.copyOf(environment);
   }
 
-  /** On ports that nobody has, and with no data kept from before. */
+  /**
+ * Returns settings with free ports and no Redis persistence.
+ */
   public static ProgramSettings onFreePorts(
       Path repository, Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();

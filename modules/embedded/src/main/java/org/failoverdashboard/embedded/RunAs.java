@@ -61,7 +61,9 @@ public sealed interface RunAs {
     }
   }
 
-  /** Root outside, nobody inside: a user namespace without a mapping. Files stay root's. */
+  /**
+ * Runs in a user namespace without ID mapping. Files remain owned by root.
+ */
   record UserNamespace() implements RunAs {
     @Override
     public List<String> prefix() {
@@ -77,7 +79,9 @@ public sealed interface RunAs {
     }
   }
 
-  /** Root gives up its rights for good: for hosts that forbid user namespaces. */
+  /**
+ * Drops root privileges, for hosts that forbid user namespaces.
+ */
   record Dropped(int uid, int gid) implements RunAs {
     /** The user {@code nobody} of every Linux. */
     public static final Dropped NOBODY = new Dropped(65_534, 65_534);

@@ -247,7 +247,7 @@ final class ProgramTest {
 
     assertThatThrownBy(() -> Program.start(full, new Leaping()).kill())
         .isInstanceOf(EmbeddedServerException.class)
-        .hasMessageStartingWith("The program needs about");
+        .hasMessageStartingWith("Failover Dashboard needs about");
   }
 
   @Test

@@ -97,7 +97,7 @@ class OwnersWillIT {
     assertThat(lab.told("incident.blocked"))
         .anySatisfy(told -> {
           assertThat(told.actor()).isEqualTo("no-candidate");
-          assertThat(told.reason()).contains("excluded from promotion");
+          assertThat(told.reason()).contains("is marked never to be promoted");
         });
     lab.nothingHappensFor(Duration.ofSeconds(2));
   }

@@ -1,6 +1,4 @@
 /**
- * A world in which everything is decided by a seed: observers running the real diagnosis, rules and
- * plans against model servers, a model network and a model control database, in virtual time. For
- * the tests only; never in the WAR.
+ * A deterministic simulation that runs the production diagnosis, rules and plans against simulated servers, networks and a control database in virtual time. It is used only in tests.
  */
 package org.failoverdashboard.simulation;

@@ -38,7 +38,9 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Alerts")
 @ApplicationScoped
 public class AlertsResource {
-  /** As many as people read. */
+  /**
+ * The number of resolved alerts to return.
+ */
   private static final int ENDED = 50;
 
   @Inject private Alerts alerts;
@@ -47,12 +49,10 @@ public class AlertsResource {
   @Inject private Gate gate;
 
   /**
-   * Those of the clusters that the caller sees; what is about no cluster only for who sees all.
-   *
-   * @param open the newest first
-   * @param ended the last ones
-   * @param silences what nobody is told of for now
-   */
+ * The alerts visible to the caller. Alerts without a cluster require access to all clusters.
+ * @param open newest first
+ * @param ended the most recently resolved
+ */
   public record AlertList(List<Alert> open, List<Alert> ended, List<Silence> silences) {
     public AlertList {
       open = List.copyOf(open);

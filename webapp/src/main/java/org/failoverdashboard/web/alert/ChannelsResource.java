@@ -38,7 +38,9 @@ public class ChannelsResource {
   @Inject private Channels channels;
   @Inject private Caller caller;
 
-  /** Whole lists: nobody has so many that they need pages. */
+  /**
+ * An unpaginated list.
+ */
   public record Items<T>(List<T> items) {
     public Items {
       items = List.copyOf(items);

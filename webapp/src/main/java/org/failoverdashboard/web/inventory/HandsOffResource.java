@@ -28,23 +28,19 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class HandsOffResource {
   /**
-   * Begins or ends the maintenance of a node. Null means left out.
-   *
-   * @param on required: true while an operator works on the node
-   * @param reason required: why
-   * @param until when it ends by itself, such as 2026-11-24T12:00:00Z; left out, when somebody ends
-   *     it
-   */
+ * Starts or ends the maintenance of a node.
+ * @param on required
+ * @param reason required
+ * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+ */
   public record MaintenanceForm(
       @Nullable Boolean on, @Nullable String reason, @Nullable String until) {}
 
   /**
-   * Pauses a cluster. Null means left out.
-   *
-   * @param reason required: why
-   * @param until when it goes on by itself, such as 2026-11-24T12:00:00Z; left out, when somebody
-   *     resumes it
-   */
+ * Pauses a cluster.
+ * @param reason required
+ * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+ */
   public record PauseForm(@Nullable String reason, @Nullable String until) {}
 
   @Inject private Edits edits;

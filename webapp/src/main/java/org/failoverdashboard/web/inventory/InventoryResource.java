@@ -62,7 +62,9 @@ public class InventoryResource {
     return Document.of(inventory, alerting ? alerting() : null);
   }
 
-  /** The inventory is known while the control database is away, this is not. */
+  /**
+ * Returns null while the control database is unavailable. Only the inventory is cached.
+ */
   private @Nullable AlertingForm alerting() {
     try {
       AlertingForm all = caller.visible().everything() ? channels.export() : null;

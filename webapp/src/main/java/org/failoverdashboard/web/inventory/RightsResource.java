@@ -22,7 +22,9 @@ import org.failoverdashboard.regions.api.postgres.NodeRights;
 public class RightsResource {
   @Inject private NodeRights rights;
 
-  /** All that the program has a use for, given or not. */
+  /**
+ * The privileges that Failover Dashboard uses, and whether each is granted.
+ */
   public record Rights(List<NodeRight> items) {
     public Rights {
       items = List.copyOf(items);

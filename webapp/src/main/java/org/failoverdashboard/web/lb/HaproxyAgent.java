@@ -91,7 +91,9 @@ public class HaproxyAgent {
     }
   }
 
-  /** Its address may come up after the program, and its port be free a moment later. */
+  /**
+ * Retries, because the address or port may become available after startup.
+ */
   private void run() {
     boolean told = false;
     while (!stopped && listener == null) {
@@ -202,7 +204,9 @@ public class HaproxyAgent {
         });
   }
 
-  /** Clients stay where people led them, until somebody names the primary. */
+  /**
+ * Leaves routing unchanged until an operator resolves a disputed primary.
+ */
   private static boolean isDisputed(NodeQuery asked) {
     NodeId claimant = asked.cluster().claimant();
     NodeId node = asked.node().id();
@@ -212,12 +216,8 @@ public class HaproxyAgent {
   }
 
   /**
-   * A primary that is merely not seen well keeps its clients until another one takes its place:
-   * they notice by themselves what is wrong with it. So does whoever is not seen to take no writes,
-   * while no primary is seen to take them: after a start the records, or the passwords, may be
-   * older than the servers. Nor do readers leave a standby that lets only this program not in, or
-   * whose lag nobody can tell.
-   */
+ * Returns whether it is safe to report a node as down. An unhealthy primary keeps its clients until it is replaced. While no primary accepts writes, so does any node not known to be read-only, because the inventory or passwords may be outdated. A standby keeps its readers if only monitoring fails or its lag is unknown.
+ */
   private static boolean isSure(NodeQuery asked) {
     NodeState state = asked.node().state();
     if (asked.question() == Question.PRIMARY) {

@@ -49,7 +49,9 @@ class ClusterMetrics {
 
   private final Map<String, Told> told = new ConcurrentHashMap<>();
 
-  /** The codes of the regions that are told of. */
+  /**
+ * The regions that have a gauge.
+ */
   private final Set<String> regions = ConcurrentHashMap.newKeySet();
 
   /** What the gauges of a cluster read: its newest view. */
@@ -175,7 +177,9 @@ class ClusterMetrics {
         name);
   }
 
-  /** On purpose: neither 0 nor 1 is true for whoever counts the servers that are to answer. */
+  /**
+ * A node that is stopped for maintenance counts as neither up nor down.
+ */
   private static boolean isSwitchedOff(NodeView node) {
     return node.state() == NodeState.MAINTENANCE && node.silent();
   }
@@ -241,7 +245,9 @@ class ClusterMetrics {
         Metadata.builder().withName(name).withDescription(help).build(), cluster, value, tags);
   }
 
-  /** Of a cluster that is only watched nobody expects it: as where nothing is known. */
+  /**
+ * Readiness does not apply to a monitor-only cluster.
+ */
   static Double ready(Readiness readiness) {
     return readiness.watchedOnly() ? UNKNOWN : truth(readiness.ready());
   }

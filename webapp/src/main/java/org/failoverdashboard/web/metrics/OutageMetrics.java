@@ -38,7 +38,9 @@ class OutageMetrics {
     REPLACED,
     /** The old primary takes them again. */
     RETURNED,
-    /** Nobody was promoted: a person has to decide. It may still be replaced or return. */
+    /**
+ * No node was promoted, and an operator must decide. Another outcome can follow.
+ */
     REFUSED
   }
 
@@ -64,9 +66,8 @@ class OutageMetrics {
               }));
 
   /**
-   * What happened before is read from the store, and told again. All there may be is there from the
-   * start: Prometheus sees no increase in what was not there before.
-   */
+ * Registers all series at startup, because Prometheus sees no increase in a new series. Replayed earlier incidents are ignored.
+ */
   void register(@Observes Startup starting) {
     started = time.now();
     for (Incident.Kind kind : Incident.Kind.values()) {

@@ -31,12 +31,9 @@ public final class PlainPage {
   }
 
   /**
-   * A page that goes on to another one by itself. A redirect would not do: on the way from another
-   * site a browser sends no {@code SameSite=Strict} cookie, and a form's answer may not lead to one
-   * ({@code form-action}).
-   *
-   * @param text what the link says, for whoever's browser does not go on
-   */
+ * Writes a page that navigates by meta refresh. A cross-site redirect would omit {@code SameSite=Strict} cookies or violate {@code form-action}.
+ * @param text the label of the fallback link
+ */
   public static void goOn(
       String target, String text, HttpServletRequest request, HttpServletResponse response)
       throws IOException {

@@ -12,7 +12,9 @@ import java.io.IOException;
 public class ProblemWriter {
   @Inject private ObjectMapper json;
 
-  /** Ends the response to what a page sent: browsers get a page, anybody else the document. */
+  /**
+ * Sends an HTML page to browsers and a problem document to other clients.
+ */
   public void tell(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     // Browsers ask for HTML where they show the answer, and for nothing special in scripts.

@@ -35,8 +35,8 @@ public final class Problems {
   private Problems() {}
 
   /**
-   * @return empty when the exception is a fault of this program
-   */
+ * Returns the problem, or empty for an internal error.
+ */
   public static Optional<Problem> of(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
@@ -67,7 +67,9 @@ public final class Problems {
     };
   }
 
-  /** That the control database is away, however deep that is wrapped; empty for all else. */
+  /**
+ * Returns a problem if any cause shows that the control database is unavailable.
+ */
   static Optional<Problem> away(Throwable failure) {
     @Nullable Throwable cause = failure;
     for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
@@ -80,13 +82,17 @@ public final class Problems {
     return Optional.empty();
   }
 
-  /** Whoever asks has to wait: {@code Retry-After} says how long. */
+  /**
+ * Returns the problem for a throttled request.
+ */
   public static Problem tooMany(String detail) {
     return Problem.of(
         "too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
   }
 
-  /** Something was done, and nobody can vouch for the record of it. */
+  /**
+ * Returns the problem for a completed request whose events are not durable.
+ */
   public static Problem notRecorded() {
     return Problem.of(
         "not-recorded",
@@ -156,7 +162,9 @@ public final class Problems {
         : "This request cannot be served. See /openapi/ui for the available operations.";
   }
 
-  /** Tells a control database that cannot be asked from a question that was wrong. */
+  /**
+ * Distinguishes an unavailable control database from a statement error.
+ */
   public static boolean isDatabaseAway(Throwable failure) {
     @Nullable Throwable cause = failure;
     for (int depth = 0; cause != null && depth < DEEPEST; depth++) {

@@ -43,11 +43,10 @@ public class MarksResource {
       List<LateNode> late) {}
 
   /**
-   * A standby that lags.
-   *
-   * @param since the minute in which it began
-   * @param atLeast whether nothing older is kept, so that it may have begun before
-   */
+ * The start of a standby's current lag.
+ * @param since the first minute above the limit
+ * @param atLeast true if the lag may have begun before the oldest sample checked
+ */
   public record LateNode(String node, Instant since, boolean atLeast) {}
 
   @Inject private Charts charts;

@@ -9,8 +9,8 @@ import org.failoverdashboard.history.api.events.Durability;
 @ApplicationScoped
 public class SafeRecords {
   /**
-   * Longer than it takes to notice that the control database is silent: then the journal takes it.
-   */
+ * Longer than the control database timeout, after which events go to the journal.
+ */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private Durability durability;
@@ -29,7 +29,9 @@ public class SafeRecords {
     return durability.lost();
   }
 
-  /** Whether everything that was done meanwhile is recorded where no crash takes it. */
+  /**
+ * Waits for the events recorded since {@link #before} and returns whether they are durable.
+ */
   public boolean areSafe(long before) {
     try {
       return durability.safe(before, PATIENCE);

@@ -27,9 +27,9 @@ final class DailyWork {
   private final DataSource daily;
 
   /**
-   * @param owner of the tables
-   * @param daily what the program works with
-   */
+ * @param owner connects as the table owner
+ * @param daily connects as the runtime role
+ */
   DailyWork(DataSource owner, DataSource daily) {
     this.owner = owner;
     this.daily = daily;

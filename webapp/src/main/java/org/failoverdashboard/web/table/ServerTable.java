@@ -159,9 +159,8 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
   }
 
   /**
-   * Has the inventory that this list makes checked or changed, and names what is refused there by
-   * its row: whoever sent a list knows no places in a document.
-   */
+ * Runs a change and reports its validation errors by source line instead of document path.
+ */
   public <T> T changing(Supplier<T> change) {
     try {
       return change.get();

@@ -140,10 +140,8 @@ public final class InventoryYaml {
   }
 
   /**
-   * Blanks that YAML does not take for blanks (YAML 1.2, 5.5 and 6.1): tabs that indent, and the
-   * no-break spaces of word processors. They are replaced where a value cannot hold them, at the
-   * beginning of a line and behind its key; anywhere else they stay what somebody wrote.
-   */
+ * Normalizes tabs and no-break spaces, which YAML does not accept as indentation (YAML 1.2, 5.5 and 6.1). They are replaced only at the start of a line and after a key, never inside a value.
+ */
   private static final class Blanks {
     private static final char NO_BREAK = '\u00A0';
     private static final Pattern STRUCTURE =

@@ -51,7 +51,7 @@ class AuditFormatTest {
     assertThatThrownBy(() ->
             new AuditFilter(null, null, "2026-11-24T03:00:00Z", "2026-11-24T03:00:00Z", null)
                 .query(Visible.EVERYTHING))
-        .hasMessageContaining("holds nothing");
+        .hasMessageContaining("is empty");
   }
 
   @Test

@@ -36,7 +36,7 @@ class ProblemsTest {
         .isEqualTo(
             new Problem(
                 "urn:failover:problem:invalid-input",
-                "The input cannot be taken",
+                "Invalid input",
                 400,
                 "port is missing",
                 "",
@@ -75,7 +75,7 @@ class ProblemsTest {
       delimiter = '|',
       textBlock =
           """
-          clusters: [{name: a, colour: red}]          | clusters[0].colour        | is not known here; known are: name, nodes, patroni, paused, policy
+          clusters: [{name: a, colour: red}]          | clusters[0].colour        | is not a known field; valid fields: name, nodes, patroni, paused, policy
           clusters: [{name: a, nodes: [{port: high}]}] | clusters[0].nodes[0].port | must be a whole number
           clusters: [{name: a, paused: 3}]             | clusters[0].paused        | must be true or false
           clusters: {name: a}                          | clusters                  | must be a list

@@ -25,8 +25,8 @@ class KnownParametersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "dryrun, true, known are: check",
-    "DRY_RUN, true, known are: check",
+    "dryrun, true, valid parameters: check",
+    "DRY_RUN, true, valid parameters: check",
     "dry_run, yes, must be true or false",
     "dry_run, 1, must be true or false",
     "dry_run, '', must be true or false"

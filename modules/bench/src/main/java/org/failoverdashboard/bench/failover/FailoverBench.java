@@ -26,8 +26,7 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * {@code ./failover bench failover}: in each run something befalls the primary while clients
- * commit, and the real program in Liberty replaces it and brings the old one back.
+ * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure under write load and waits for the failover and the rejoin.
  */
 public final class FailoverBench {
   static final String[] REGIONS = {"eu-central-1", "us-east-1", "ap-southeast-2"};
@@ -56,7 +55,7 @@ public final class FailoverBench {
     LabProgram system = LabProgram.starting(options, environment.time());
     Ending.closes("end-bench", system::close);
     Console console = environment.console();
-    console.step("Starting the program and three servers", () -> bringUp(system, directory));
+    console.step("Starting Failover Dashboard and three servers", () -> bringUp(system, directory));
     measure(system);
   }
 
@@ -143,7 +142,7 @@ public final class FailoverBench {
     environment
         .console()
         .step(
-            "Letting the program settle for " + settings.settle().toSeconds() + " s",
+            "Warming up for " + settings.settle().toSeconds() + " s",
             () -> environment.pause(settings.settle()));
   }
 

@@ -52,29 +52,26 @@ public final class StandaloneHistory {
   }
 
   /**
-   * Walks every stream from its first event to the last that was there when it began, holding one
-   * page of events at a time.
-   *
-   * @param until only events up to this position; null for all
-   * @throws SQLException when the database does not answer or holds no event store
-   */
+ * Verifies every stream up to the newest event at the start of the call.
+ * @param until the last position to check; null for all
+ * @throws SQLException if the database is unavailable or has no event store
+ */
   public static ChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
     return new ChainWalk(control).walk(until);
   }
 
   /**
-   * Replays every event that tells of the inventory, and compares what comes out with its tables.
-   *
-   * <p>A term and its primary are told some milliseconds after they are stored: while a cluster
-   * fails over they can differ.
-   *
-   * @throws SQLException when the database does not answer or holds no event store
-   */
+ * Replays the inventory events and compares the result with the tables.
+ * <p>The term and the primary can differ briefly during a failover, because their events are recorded after the change.
+ * @throws SQLException if the database is unavailable or has no event store
+ */
   public static InventoryProof proveInventory(DataSource control) throws SQLException {
     return new InventoryReplay(control).compare();
   }
 
-  /** Appends a batch as the one writer of an observer does. */
+  /**
+ * Appends a batch in the same way as an instance's event writer.
+ */
   public void append(List<DomainEvent> events) throws SQLException {
     appender.append(events.stream().map(EventContent::of).toList());
   }
@@ -84,12 +81,16 @@ public final class StandaloneHistory {
     samples.append(batch);
   }
 
-  /** Makes the partitions that rows from one moment to another need. */
+  /**
+ * Creates the missing partitions for a time range.
+ */
   public void makePartitions(SampleLevel level, Instant from, Instant to) throws SQLException {
     partitions.make(level, from, to);
   }
 
-  /** Adds up what is due; how many minutes and hours that were. */
+  /**
+ * Runs the pending rollups and returns the number of buckets processed.
+ */
   public int rollUp() throws SQLException {
     return rollUp.all(Integer.MAX_VALUE);
   }
@@ -102,13 +103,17 @@ public final class StandaloneHistory {
     return audit;
   }
 
-  /** Nothing waits to be written, so nothing is remembered either. */
+  /**
+ * Returns a report service that reads only stored events.
+ */
   public IncidentReports reports(Inventory inventory) {
     return new StoredReports(
         reader, new RecentHistory(RecentHistory.Listener.NONE), charts, inventory, time);
   }
 
-  /** A page of a stream, newest first; how many events it had. */
+  /**
+ * Reads one page of a stream and returns its size.
+ */
   public int page(String stream, long before, int limit) throws SQLException {
     return reader.before(stream, before, limit).size();
   }

@@ -32,10 +32,9 @@ public final class StandaloneRecorder implements AutoCloseable {
   }
 
   /**
-   * Begins: what the journal in the directory holds is written first.
-   *
-   * @param control its tables are there
-   */
+ * Starts the recorder, which first drains the journal.
+ * @param control a migrated control database
+ */
   public static StandaloneRecorder start(DataSource control, Path journal, Time time) {
     EventReader reader = new EventReader(control);
     RecentHistory recent = new RecentHistory(RecentHistory.Listener.NONE);
@@ -51,7 +50,7 @@ public final class StandaloneRecorder implements AutoCloseable {
     return new StandaloneRecorder(new EventRecorder(recent, queue), writer);
   }
 
-  /** As an event that is fired in the program. */
+  
   public void record(DomainEvent event) {
     recorder.record(event);
   }
@@ -64,7 +63,9 @@ public final class StandaloneRecorder implements AutoCloseable {
     return writer;
   }
 
-  /** Ends once everything that waits is written or kept in the journal. */
+  /**
+ * Waits until all pending events are stored or journaled, then stops.
+ */
   @Override
   public void close() throws InterruptedException {
     writer.stop();

@@ -72,13 +72,14 @@ class HistoryBeans {
   @Resource(lookup = "jdbc/replica", shareable = false)
   private DataSource replica;
 
-  /** For whoever goes back in time, by any way. */
+  /**
+ * Shared by playback and decision replay.
+ */
   private final ReadPermits lookingBack = new ReadPermits(2, Duration.ofSeconds(5));
 
   /**
-   * What is fired in a transaction happened only once that is committed; outside of one it is taken
-   * at once, on the thread of whoever fired it.
-   */
+ * Records an event after its transaction commits, or immediately if there is no transaction.
+ */
   void happened(
       @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
       EventRecorder recorder) {
@@ -89,7 +90,9 @@ class HistoryBeans {
     recorder.changed(changed);
   }
 
-  /** For alerting, too. Whoever reads from the replica asks for {@link ReplicaSource}. */
+  /**
+ * Also used by alerting. Inject {@link ReplicaSource} to read from the replica.
+ */
   @Produces
   @Singleton
   DataSource control() {
@@ -232,7 +235,7 @@ class HistoryBeans {
       Event<DomainEvent> happened,
       Ids ids,
       Time time) {
-    // Whoever ends a follow-up asks for what was just added.
+    // Read from the primary, because a follow-up can be completed right after it is added.
     StoredReports reports = new StoredReports(reader, recent, charts, inventory, time);
     return new RecordedNotes(
         incidents, reports::own, happened::fire, new EventAppender(control), ids, time);
@@ -257,7 +260,9 @@ class HistoryBeans {
     }
   }
 
-  /** Tells what is new as CDI events. */
+  /**
+ * Publishes history changes as CDI events.
+ */
   private static final class CdiListener implements RecentHistory.Listener {
     private static final Logger LOG = System.getLogger(CdiListener.class.getName());
 
@@ -280,8 +285,8 @@ class HistoryBeans {
     }
 
     /**
-     * Whoever made the event, perhaps in the middle of a failover, must not fail with a listener.
-     */
+ * Keeps a failing listener from interrupting the event's producer, which may be a failover.
+ */
     private static void guarded(Runnable fire) {
       try {
         fire.run();

@@ -11,7 +11,9 @@ import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.Machine;
 import org.failoverdashboard.simulation.world.World;
 
-/** What can happen in a world, and be over again. */
+/**
+ * The temporary faults that a simulation run can inject.
+ */
 enum Fault {
   KILL((world, about) -> {
     world.fault(about.node(), "killed:", () -> world.server(about.node()).kill());

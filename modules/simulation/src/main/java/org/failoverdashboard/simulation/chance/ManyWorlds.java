@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.simulation.world.Tally;
 
-/** Runs worlds of many seeds, as many at a time as there are processors. */
+/**
+ * Runs simulations for many seeds in parallel.
+ */
 public final class ManyWorlds {
   /** So many failing worlds are enough to look at. */
   private static final int ENOUGH = 5;

@@ -14,8 +14,7 @@ import org.failoverdashboard.simulation.world.World;
 import org.failoverdashboard.simulation.world.WorldSpec;
 
 /**
- * One world whose beginning, faults and every delay are drawn from a seed: quiet at first, then
- * faults, then everything is mended and the world must settle.
+ * A simulation run whose configuration, faults and delays derive from a seed. After the faults are cleared, the clusters must reach a stable state.
  */
 public final class RandomWorld {
   private static final Duration QUIET = Duration.ofSeconds(4);
@@ -193,7 +192,7 @@ public final class RandomWorld {
 
     FailedWorld(long seed, String trace, Throwable cause) {
       super(
-          "%s%n%nThe world of seed %d, again: -Dsimulation.seed=%d%n%s"
+          "%s%n%nTo reproduce the run with seed %d: -Dsimulation.seed=%d%n%s"
               .formatted(cause.getMessage(), seed, seed, trace),
           cause);
     }

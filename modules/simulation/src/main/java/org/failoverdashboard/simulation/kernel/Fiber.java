@@ -3,7 +3,9 @@ package org.failoverdashboard.simulation.kernel;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** A thread of a process: a virtual thread that runs only while it holds the baton. */
+/**
+ * A simulated thread that runs only when the scheduler selects it.
+ */
 public final class Fiber {
   /** What it does. */
   @FunctionalInterface

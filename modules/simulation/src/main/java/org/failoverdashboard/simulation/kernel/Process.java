@@ -11,8 +11,7 @@ import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process of the world with threads and clocks of its own: it can be paused, so that nothing of
- * it runs for a while and all of it believes no time has passed, and killed.
+ * A simulated process with its own threads and clocks. It can be paused or killed.
  */
 public final class Process {
   private final String name;

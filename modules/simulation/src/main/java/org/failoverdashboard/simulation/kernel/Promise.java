@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Something that will be there later; one fiber of its process may wait for it. */
+/**
+ * A future result that one fiber of its process can wait for.
+ */
 public final class Promise<T> {
   private final Process process;
   private @Nullable T value;

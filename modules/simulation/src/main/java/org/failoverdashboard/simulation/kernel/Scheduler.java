@@ -7,10 +7,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Virtual time: what happens next, and nothing else, happens.
- *
- * <p>Invariant: of all threads of a world only one runs at a time. It is handed the baton here, and
- * hands it back when it waits, so that equal seeds give equal worlds.
+ * A deterministic scheduler with virtual time. Only one thread runs at a time, so the same seed always produces the same run.
  */
 public final class Scheduler {
   private record Event(long at, long order, Runnable action) implements Comparable<Event> {

@@ -10,9 +10,7 @@ import java.util.Set;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 
 /**
- * The way between every two hosts, each direction for itself. What is sent into a cut link is not
- * lost: the sender's kernel sends it again once the link is whole, as TCP does, unless the sending
- * host has lost its power meanwhile.
+ * Simulates the directed links between hosts. As with TCP, data sent during a partition is delivered afterwards, unless the sender has lost power.
  */
 public final class HostNetwork {
   private record Link(String from, String to) {}

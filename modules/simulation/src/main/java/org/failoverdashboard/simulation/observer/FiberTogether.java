@@ -11,7 +11,9 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.Fiber;
 import org.failoverdashboard.simulation.kernel.Process;
 
-/** One fiber for each server. */
+/**
+ * Runs operations on several nodes in parallel, with one fiber each.
+ */
 final class FiberTogether implements Together {
   private final Process process;
 

@@ -42,8 +42,7 @@ import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Tables;
 
 /**
- * One run of the program: what the program's beans, timers and threads put together, with the real
- * supervision in their midst.
+ * A simulated Failover Dashboard instance that runs the production supervision code.
  */
 public final class Observer {
   private static final Duration LEAD_EVERY = Duration.ofMillis(1_500);

@@ -4,7 +4,9 @@ import java.time.Duration;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 
-/** Policies for worlds: the program's own, a little more hurried. */
+/**
+ * Creates policies with shortened timings for simulations.
+ */
 public final class Policies {
   private Policies() {}
 

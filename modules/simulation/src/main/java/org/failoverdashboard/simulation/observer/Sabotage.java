@@ -11,8 +11,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
 /**
- * A guard that is taken away, to show that the worlds notice: each is a way in which the program
- * could be wrong.
+ * Disables one safety mechanism, to verify that the simulation detects the resulting violation.
  */
 public enum Sabotage {
   NONE,

@@ -15,7 +15,9 @@ import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 
-/** Does to model servers what the program's SQL does to real ones, statement by statement. */
+/**
+ * Implements node operations on simulated servers, mirroring the production SQL statement by statement.
+ */
 final class SqlServers implements Servers {
   private static final Duration ANSWER = Duration.ofSeconds(2);
   private static final Duration POLL = Duration.ofMillis(3);

@@ -11,7 +11,9 @@ import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;
 
-/** Makes small writes on a primary, over a connection that it keeps. */
+/**
+ * Runs write probes on a simulated primary over a persistent connection.
+ */
 final class SqlWriter implements WriteProbe.Connection {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 

@@ -14,15 +14,13 @@ import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Statements;
 
 /**
- * What an observer stands in.
- *
- * @param servers by name, of all clusters
- * @param places the region of each observer's host that says where it stands
- * @param regions of the inventory
- * @param rejoining what runs on the hosts to make an old primary a standby
- * @param ordering whether anybody ever orders anything in that world; whoever need not ask does not
- * @param sabotage the guard of the program that is missing
- * @param events is told of everything that is said to have happened
+ * The environment of a simulated instance.
+ * @param servers all servers by name
+ * @param places the region of each instance that declares one
+ * @param rejoining turns a former primary into a standby
+ * @param ordering whether the run has operator requests to poll for
+ * @param sabotage the disabled safety mechanism
+ * @param events receives all domain events
  */
 public record Surroundings(
     HostNetwork network,

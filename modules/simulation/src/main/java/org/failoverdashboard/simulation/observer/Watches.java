@@ -33,7 +33,9 @@ import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/** All that one observer knows of all clusters. */
+/**
+ * Holds the cluster monitors of one simulated instance.
+ */
 final class Watches implements ClusterWatches, Announcer {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 

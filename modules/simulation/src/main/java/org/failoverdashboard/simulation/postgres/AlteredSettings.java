@@ -2,7 +2,9 @@ package org.failoverdashboard.simulation.postgres;
 
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ALTER SYSTEM} set; it survives the server's death. */
+/**
+ * The {@code ALTER SYSTEM} settings of a simulated server, which survive a crash.
+ */
 public final class AlteredSettings {
   private String upstream = "";
   private boolean readOnly;

@@ -1,6 +1,8 @@
 package org.failoverdashboard.simulation.postgres;
 
-/** One stream of WAL between two lives of two servers. */
+/**
+ * A simulated replication connection, valid until either server restarts.
+ */
 final class Connection {
   private final Server from;
   private final int fromLife;

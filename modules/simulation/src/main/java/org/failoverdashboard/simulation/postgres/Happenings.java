@@ -1,6 +1,8 @@
 package org.failoverdashboard.simulation.postgres;
 
-/** Who is told what happens to servers: the world, which keeps the books. */
+/**
+ * Receives events from simulated servers for invariant checking.
+ */
 public interface Happenings {
   Row newRow(Server server, String what);
 

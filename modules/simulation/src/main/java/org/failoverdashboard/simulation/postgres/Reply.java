@@ -2,7 +2,9 @@ package org.failoverdashboard.simulation.postgres;
 
 import org.failoverdashboard.monitoring.domain.NodeException;
 
-/** What a server says to a question. */
+/**
+ * A simulated server's response to a query.
+ */
 sealed interface Reply<T> {
   record Result<T>(T value) implements Reply<T> {}
 

@@ -13,7 +13,9 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
-/** A PostgreSQL server on a host of its own: what of it survives its death, and what does not. */
+/**
+ * A simulated PostgreSQL server with persistent and volatile state.
+ */
 public final class Server {
   /** Whether anything runs there. */
   public enum Life {

@@ -14,8 +14,7 @@ import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection of a process to one life of a server. A statement that was sent is carried out when
- * it arrives, even if nobody waits for its answer any more.
+ * A client session on a simulated server. A statement is executed on arrival, even if the client has stopped waiting.
  */
 public final class ServerSession implements NodeMonitor.Session {
   /** A statement that is answered at once. */

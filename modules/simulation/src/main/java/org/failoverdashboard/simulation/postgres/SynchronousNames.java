@@ -7,12 +7,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * How far commits count as replicated (PostgreSQL manual, 19.6.2 synchronous_standby_names), given
- * as parts rather than as text, so that nothing is shared with the code under test but the text.
- *
- * @param count of how many standbys a commit waits for; 0 for none
+ * Models {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2) independently of the production parser.
+ * @param count the number of standbys that a commit waits for
  * @param any true for ANY, false for FIRST
- * @param names in the order of their priority
+ * @param names in priority order
  */
 public record SynchronousNames(int count, boolean any, List<String> names) {
   public static final SynchronousNames NONE = new SynchronousNames(0, false, List.of());

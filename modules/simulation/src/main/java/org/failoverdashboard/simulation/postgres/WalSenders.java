@@ -11,8 +11,7 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
 /**
- * The walsenders of a server: one for each connection of a standby, which may have a second one
- * before it takes leave of the first.
+ * The WAL senders of a simulated server. A reconnecting standby can briefly have two.
  */
 public final class WalSenders {
   /** PostgreSQL's own default (manual, 19.6.1 wal_sender_timeout). */

@@ -1,6 +1,8 @@
 package org.failoverdashboard.simulation.records;
 
-/** The control database gave no answer, or said no; what was asked of it may be done or not. */
+/**
+ * Thrown when a simulated control database request fails or times out. The request may still have taken effect.
+ */
 public final class RecordsFailure extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -8,7 +8,9 @@ import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
-/** The server of the control database: each question is one transaction, carried out on arrival. */
+/**
+ * The simulated control database server. Each request is one transaction, executed on arrival.
+ */
 public final class RecordsServer {
   public static final String HOST = "control";
 

@@ -27,8 +27,7 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the program's SQL says to the tables, statement by statement: each checks the lease itself,
- * and changes all or nothing.
+ * Models the production SQL statements on the control database. Each checks the lease and is atomic.
  */
 public final class Statements {
   private final Books books;

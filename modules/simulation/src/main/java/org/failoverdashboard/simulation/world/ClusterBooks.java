@@ -16,8 +16,7 @@ import org.failoverdashboard.simulation.postgres.Server;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The books of one cluster, kept by whoever sees everything: here the invariants are checked, each
- * at every event that could break it.
+ * Checks the safety invariants of one cluster at every event that could violate them.
  */
 final class ClusterBooks {
   /** A commit that a client may rely on. */

@@ -14,9 +14,7 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
 /**
- * A cluster as a world begins: the first node is its primary, all others stream from it.
- *
- * @param synchronous what its commits wait for
+ * The initial configuration of a simulated cluster. The first node is the primary, and all others stream from it.
  */
 public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
 

@@ -3,7 +3,9 @@ package org.failoverdashboard.simulation.world;
 import java.util.List;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/** How a world stands after everything was mended. */
+/**
+ * Checks the state of a simulation run after all faults have been cleared.
+ */
 public enum FinalState {
   /** The published primary takes writes, and every standby streams from it. */
   HEALTHY,
@@ -40,7 +42,7 @@ public enum FinalState {
     for (ClusterBooks books : without) {
       if (!books.toldOfRefusal()) {
         throw new Violation(
-            "told", books.spec().cluster().name() + " has no primary, and nobody was told why");
+            "told", books.spec().cluster().name() + " has no primary, and no reason was reported");
       }
     }
     return LEFT_TO_AN_OPERATOR;

@@ -8,7 +8,9 @@ import org.failoverdashboard.simulation.observer.Observer;
 import org.failoverdashboard.simulation.observer.Surroundings;
 import org.jspecify.annotations.Nullable;
 
-/** The host of an observer: the program runs on it, may crash, and is started again. */
+/**
+ * The host of a simulated instance, on which it can crash and restart.
+ */
 public final class Machine {
   private final String host;
   private final Scheduler scheduler;

@@ -4,7 +4,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
-/** Counts what happened in one world, or in many. */
+/**
+ * Counts events in one or more simulation runs.
+ */
 public final class Tally {
   private long worlds;
   private long events;

@@ -1,6 +1,8 @@
 package org.failoverdashboard.simulation.world;
 
-/** An invariant was broken: that world is a bug. */
+/**
+ * Signals that a simulation run violated an invariant.
+ */
 public final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -35,8 +35,7 @@ import org.failoverdashboard.simulation.records.Tables;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world: servers, clients, observers and all that is between them, in virtual time. Equal seeds
- * and equal faults give equal worlds.
+ * One deterministic simulation run of servers, clients, instances and networks in virtual time.
  */
 public final class World
     implements Happenings, Statements.Books, Surroundings.Effects, AutoCloseable {

@@ -4,11 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How a world begins.
- *
- * @param observers how many runs of the program there are
- * @param delay one way between any two hosts
- * @param jitter on top of it, at most
+ * The initial configuration of a simulation run.
+ * @param observers the number of instances
+ * @param delay the one-way network delay
+ * @param jitter the maximum additional delay
  */
 public record WorldSpec(
     long seed, List<ClusterSpec> clusters, int observers, Duration delay, Duration jitter) {

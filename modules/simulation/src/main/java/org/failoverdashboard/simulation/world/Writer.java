@@ -6,8 +6,7 @@ import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /**
- * A client that writes one row after another, wherever it thinks the primary is. It takes no answer
- * for a failure, and a commit whose wait was cancelled as well.
+ * A simulated client that writes continuously to the presumed primary. It treats timeouts and cancelled commit waits as failures.
  */
 final class Writer {
   private static final long PATIENCE = 2_000_000_000L;

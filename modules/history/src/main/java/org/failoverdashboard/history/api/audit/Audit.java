@@ -9,17 +9,20 @@ import org.jspecify.annotations.Nullable;
  * HistoryUnavailableException} if the control database is unavailable.
  */
 public interface Audit {
-  /** Takes events one by one as they are read. */
+  
   interface Taker<X extends Exception> {
     void take(RecordedEvent event) throws X;
   }
 
   /**
-   * @param before only events before this one; null from the newest
-   * @param limit at most so many, 1 to 1000
-   */
+ * Returns one page of matches.
+ * @param before the cursor; null for the first page
+ * @param limit 1 to 1000
+ */
   List<RecordedEvent> page(AuditQuery query, @Nullable AuditCursor before, int limit);
 
-  /** Hands out everything that is found, however much, holding a thousand events at a time. */
+  /**
+ * Streams all matches, holding a thousand events at a time.
+ */
   <X extends Exception> void each(AuditQuery query, Taker<X> taker) throws X;
 }

@@ -30,7 +30,9 @@ public record AuditQuery(
     words = List.copyOf(words);
   }
 
-  /** Of all clusters. */
+  /**
+ * Creates a query over all clusters.
+ */
   public AuditQuery(
       @Nullable String actor,
       @Nullable String object,
@@ -45,7 +47,9 @@ public record AuditQuery(
     return new AuditQuery(actor, object, from, to, Set.copyOf(only), words);
   }
 
-  /** The words of a text as people type it; none when it has no letter and no digit. */
+  /**
+ * Splits search text into lower-case alphanumeric words.
+ */
   public static List<String> words(String text) {
     return Stream.of(text.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+", -1))
         .filter(word -> !word.isEmpty())

@@ -23,12 +23,10 @@ public record Chart(
     List<Point> points) {
 
   /**
-   * What happened from {@code at} on, for one step.
-   *
-   * @param samples how many it was made from
-   * @param availability the share of them that found the node usable, 0 to 1
-   * @param lagBytes null when it was not known during the whole step; so for the others
-   */
+ * The aggregated metrics of one interval. A metric is null if it was unknown throughout.
+ * @param at the start of the interval
+ * @param availability the fraction of samples in which the node was usable
+ */
   public record Point(
       Instant at,
       long samples,
@@ -39,11 +37,9 @@ public record Chart(
       @Nullable Band walRate) {}
 
   /**
-   * The values of a step. Least and greatest are exact, so that no spike is lost.
-   *
-   * @param p95 exact where the point was made from raw samples; else the greatest of those of the
-   *     minutes or hours in it, so at least about as high as the exact one
-   */
+ * Statistics of one metric in an interval. Minimum and maximum are exact.
+ * @param p95 exact for raw samples; otherwise the highest p95 of the rollups in the interval
+ */
   public record Band(double min, double mean, double max, double p95) {}
 
   public Chart {

@@ -15,51 +15,43 @@ public interface Charts {
   int MAX_MARKS = 100;
 
   /**
-   * @param observer whose samples; null for this observer's, or another's where this one has none
-   * @param from before {@code to}
-   * @param points at most so many, 1 to {@link #MAX_POINTS}
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns the chart of a node.
+ * @param observer the sampling instance; null prefers this instance
+ * @param from before {@code to}
+ * @param points the maximum, 1 to {@link #MAX_POINTS}
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   Chart chart(NodeId node, @Nullable String observer, Instant from, Instant to, int points);
 
   /**
-   * How long something usually takes a node at an hour: the median of seven days, of what 95 of 100
-   * took on each.
-   *
-   * @param latency of this observer's probes
-   * @param commit of small writes; null where the node was no primary at that hour on three days
-   */
+ * A node's normal latency at one hour of the day: the median of the p95 values of seven days.
+ * @param latency of this instance's probes
+ * @param commit of write probes; null with fewer than three days of data
+ */
   record Usual(Duration latency, @Nullable Duration commit) {}
 
   /**
-   * What is usual at the same hour of the last seven days. Only of nodes that were seen on three of
-   * them.
-   *
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns the baselines for the current hour, for nodes sampled on at least three of the last seven days.
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   Map<NodeId, Usual> usual(Instant now);
 
   /**
-   * Since when a node replays later than a limit, by the samples that are kept; empty when it does
-   * not, or when nobody sampled it lately.
-   *
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns when a node's lag began to exceed the limit; empty if it is within the limit or has no recent samples.
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   Optional<Late> late(NodeId node, Duration limit);
 
   /**
-   * What happened to a cluster in that time and explains its charts, the oldest first; of more than
-   * {@link #MAX_MARKS} the newest.
-   *
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns the latest {@link #MAX_MARKS} annotations in the range, oldest first.
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   List<Mark> marks(String cluster, Instant from, Instant to);
 
   /**
-   * A node that replays later than it may.
-   *
-   * @param since the beginning of the first minute in which it did
-   * @param atLeast whether nothing older is kept, so that it may have been late before
-   */
+ * The start of a standby's current lag.
+ * @param since the first minute above the limit
+ * @param atLeast true if the lag may have begun before the oldest sample checked
+ */
   record Late(Instant since, boolean atLeast) {}
 }

@@ -10,11 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param incident the related incident, if any
  */
 public record Mark(Instant at, Kind kind, String text, @Nullable UUID incident) {
-  /** What people look for in a chart. */
+  /**
+ * The type of the annotated event.
+ */
   public enum Kind {
     FAILOVER,
     SWITCHOVER,
-    /** A primary in trouble that was not replaced. */
+    /**
+ * An incident in which the primary was not replaced.
+ */
     TROUBLE,
     PAUSE,
     MAINTENANCE,

@@ -25,7 +25,9 @@ public record Sample(
     @Nullable Double latencyMs,
     @Nullable Double walRate,
     @Nullable Double commitMs) {
-  /** Of which nobody knows how long commits take. */
+  /**
+ * Creates a sample without commit latency.
+ */
   public Sample(
       NodeId node,
       Instant at,

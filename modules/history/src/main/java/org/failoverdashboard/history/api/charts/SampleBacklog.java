@@ -5,11 +5,12 @@ public interface SampleBacklog {
   Status status();
 
   /**
-   * @param storing whether the last attempt to store samples succeeded
-   * @param waiting samples that wait to be written, in memory or in the journal on disk
-   * @param journaled how many of them are in the journal
-   * @param bound at most so many can wait in memory
-   * @param lost samples since the start that could not be kept
-   */
+ * The state of the backlog.
+ * @param storing whether the last write attempt succeeded
+ * @param waiting pending items in memory or in the disk journal
+ * @param journaled pending items in the disk journal
+ * @param bound the capacity of the memory queue
+ * @param lost items dropped since startup
+ */
   record Status(boolean storing, long waiting, long journaled, long bound, long lost) {}
 }

@@ -23,13 +23,10 @@ public record ChainReport(
     @Nullable Broken first) {
 
   /**
-   * An event that is not what was recorded, or before which one is missing.
-   *
-   * @param position its place among all events
-   * @param version its place in its stream
-   * @param event null where it is not said truly which event was the last that retention let go
-   * @param reason a sentence for people: what differs
-   */
+ * An event that was modified or that follows a gap.
+ * @param event null if a retention anchor is invalid
+ * @param reason describes the mismatch
+ */
   public record Broken(
       long position, String stream, long version, @Nullable UUID event, String reason) {}
 

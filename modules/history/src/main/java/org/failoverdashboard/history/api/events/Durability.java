@@ -7,15 +7,16 @@ import java.time.Duration;
  * check this before they confirm a change.
  */
 public interface Durability {
-  /** How many events could not be kept since the start. */
+  /**
+ * Returns the number of events dropped since startup.
+ */
   long lost();
 
   /**
-   * Waits until every event that was fired so far is safe.
-   *
-   * @param lostBefore what {@link #lost} said before the first of them was fired
-   * @param patience how long at most while none of those that wait becomes safe
-   * @return false when one of them waits in memory alone, or may be lost
-   */
+ * Waits until all events fired so far are durable.
+ * @param lostBefore the value of {@link #lost} before they were fired
+ * @param patience the longest wait without progress
+ * @return false if an event is only in memory or may have been dropped
+ */
   boolean safe(long lostBefore, Duration patience) throws InterruptedException;
 }

@@ -11,39 +11,28 @@ public interface EventLog {
   int MAX_PAGE = 500;
 
   /**
-   * A page of the store, newest first.
-   *
-   * @param stream only of this stream; null for all
-   * @param before only events before this position; null from the newest
-   * @param limit at most so many, 1 to {@link #MAX_PAGE}
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns a page of events, newest first.
+ * @param stream null for all streams
+ * @param before an exclusive position; null for the first page
+ * @param limit 1 to {@link #MAX_PAGE}
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   List<RecordedEvent> page(@Nullable String stream, @Nullable Long before, int limit);
 
   /**
-   * A page of some streams, newest first.
-   *
-   * @param before only events before this position; null from the newest
-   * @param limit at most so many, 1 to {@link #MAX_PAGE}
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Like {@link #page}, for several streams.
+ */
   List<RecordedEvent> pageOf(Set<String> streams, @Nullable Long before, int limit);
 
   /**
-   * A page of all that followed from a request, an order or an incident, newest first.
-   *
-   * @param correlation the id of that
-   * @param streams only of these; null for all
-   * @param before only events before this position; null from the newest
-   * @param limit at most so many, 1 to {@link #MAX_PAGE}
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Like {@link #page}, for the events of one request, operation or incident.
+ * @param streams null for all streams
+ */
   List<RecordedEvent> following(
       UUID correlation, @Nullable Set<String> streams, @Nullable Long before, int limit);
 
   /**
-   * The newest events of all streams, newest first, answered from memory: those that wait to be
-   * written are among them.
-   */
+ * Returns the latest events from memory, newest first, including those not yet stored.
+ */
   List<RecordedEvent> recent(int limit);
 }

@@ -43,7 +43,9 @@ public record Incident(
     @Nullable Holder holder,
     @Nullable String region) {
 
-  /** Of which no more is known than its phases. */
+  /**
+ * Creates an incident without the optional details.
+ */
   public Incident(
       UUID id,
       String cluster,
@@ -74,17 +76,25 @@ public record Incident(
         null);
   }
 
-  /** Who has an incident in hand, so that the others can go on sleeping. */
+  /**
+ * The user who acknowledged the incident.
+ */
   public record Holder(Actor by, Instant since) {}
 
   public enum Kind {
     /** The primary was lost. */
     FAILOVER,
-    /** The primary answered, and writes did not come through. */
+    /**
+ * The primary responded, but writes stalled.
+ */
     STALL,
-    /** A person had the primary changed. */
+    /**
+ * A user requested a change of primary.
+ */
     SWITCHOVER,
-    /** It was brought about on purpose, to see how it goes. */
+    /**
+ * A deliberate failover test.
+ */
     DRILL
   }
 
@@ -96,18 +106,18 @@ public record Incident(
     RECOVERED,
     /** Waits for an operator. */
     BLOCKED,
-    /** A switchover was given up; the primary takes writes as before. */
+    /**
+ * A switchover was rolled back, and the primary accepts writes again.
+ */
     RESTORED,
     /** Its cluster was deleted before it ended. */
     CLOSED
   }
 
   /**
-   * A phase that was reached.
-   *
-   * @param elapsedMs since the incident began, by a monotonic clock
-   * @param reason a sentence for people
-   */
+ * A phase that was reached.
+ * @param elapsedMs since the incident began, by a monotonic clock
+ */
   public record Phase(IncidentPhase phase, Instant at, double elapsedMs, String reason) {}
 
   public Incident {

@@ -20,25 +20,21 @@ public interface IncidentNotes {
   UUID note(UUID incident, @Nullable String text, Actor by);
 
   /**
-   * Says who has it in hand from now on; whoever had it before is relieved.
-   *
-   * @throws InvalidInputException when it has ended
-   */
+ * Assigns the incident to the actor, replacing any previous assignee.
+ * @throws InvalidInputException if the incident has ended
+ */
   void take(UUID incident, Actor by);
 
   /**
-   * Adds something that is to be done.
-   *
-   * @return its id
-   * @throws InvalidInputException with every field that is wrong
-   */
+ * Adds a follow-up task and returns its ID.
+ * @throws InvalidInputException listing all invalid fields
+ */
   UUID followUp(UUID incident, FollowUpForm form, Actor by);
 
   /**
-   * Says that a follow-up was done.
-   *
-   * @param how what was done
-   * @throws InvalidInputException when there is no such open follow-up, or nothing is said
-   */
+ * Completes a follow-up.
+ * @param how what was done
+ * @throws InvalidInputException if the follow-up is not open or the text is missing
+ */
   void done(UUID incident, UUID followUp, @Nullable String how, Actor by);
 }

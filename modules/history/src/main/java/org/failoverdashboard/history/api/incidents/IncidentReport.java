@@ -34,14 +34,13 @@ public record IncidentReport(
     List<NodeLag> lag) {
 
   /**
-   * What a rule decided, as it was recorded then.
-   *
-   * @param votes each with {@code observer} and {@code diagnosis}
-   * @param vetoes each with {@code guard}, {@code reason} and {@code override}
-   * @param lifted guards that an operator's order lifted
-   * @param candidates each with {@code node}, {@code position} and whether it is {@code eligible}
-   * @param loss what may be lost, a sentence; null where nobody was to be promoted
-   */
+ * A recorded rule decision.
+ * @param votes each with {@code observer} and {@code diagnosis}
+ * @param vetoes each with {@code guard}, {@code reason} and {@code override}
+ * @param lifted guards that an operator overrode
+ * @param candidates each with {@code node}, {@code position} and {@code eligible}
+ * @param loss the possible data loss; null if no promotion was planned
+ */
   public record Ruling(
       UUID event,
       Instant at,
@@ -69,19 +68,20 @@ public record IncidentReport(
       Actor by,
       @Nullable String failure) {}
 
-  /** What a person or a key did, and why. */
+  /**
+ * An action by a user or an API key.
+ */
   public record Deed(Instant at, Actor by, String type, String reason) {}
 
-  /** What somebody wrote down about it. */
+  /**
+ * A user's note on the incident.
+ */
   public record Note(UUID id, Instant at, Actor by, String text) {}
 
   /**
-   * Something that is to be done because of it.
-   *
-   * @param owner who does it; null when nobody said
-   * @param due until when; null when nobody said
-   * @param done null while it is open
-   */
+ * A follow-up task.
+ * @param done null while it is open
+ */
   public record FollowUp(
       UUID id,
       Instant at,
@@ -94,7 +94,9 @@ public record IncidentReport(
   /** How a follow-up ended. */
   public record Done(Instant at, Actor by, String how) {}
 
-  /** What one observer saw of a node meanwhile. */
+  /**
+ * The metrics of one node during the incident.
+ */
   public record NodeLag(String node, String region, Chart chart) {}
 
   public IncidentReport {

@@ -10,10 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries incidents, newest first. */
 public interface Incidents {
-  /** Those that have not ended, answered from memory. */
+  /**
+ * Returns the open incidents from memory.
+ */
   List<Incident> running();
 
-  /** The newest of all clusters, running or ended, answered from memory. */
+  /**
+ * Returns the latest open or ended incidents from memory.
+ */
   List<Incident> recent(int limit);
 
   /**

@@ -8,13 +8,10 @@ import org.jspecify.annotations.Nullable;
 public interface ReportSource {
 
   /**
-   * From where, now.
-   *
-   * @param replica false for the primary of the control database
-   * @param behind how old what is read may be; null for the primary, and where it is not known
-   * @param why why it is not read from the replica, or from one that is too old; empty where all is
-   *     as it should be
-   */
+ * The current read source.
+ * @param behind the replica's lag; null for the primary or if unknown
+ * @param why the reason for using the primary or a lagging replica; otherwise empty
+ */
   record Place(boolean replica, @Nullable Duration behind, String why) {}
 
   /** Empty where no replica is configured. */

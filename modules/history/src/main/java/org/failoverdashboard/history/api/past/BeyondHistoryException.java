@@ -14,7 +14,7 @@ public class BeyondHistoryException extends RuntimeException {
     this.reason = reason;
   }
 
-  /** As it was given. */
+  
   public String reason() {
     return reason;
   }

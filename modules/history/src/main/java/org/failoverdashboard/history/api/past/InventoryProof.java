@@ -13,12 +13,11 @@ import org.jspecify.annotations.Nullable;
 public record InventoryProof(String told, String stored, @Nullable Difference first) {
 
   /**
-   * A value that is not what was told of it.
-   *
-   * @param path to the value: stream, then names of fields: {@code cluster:orders/paused}
-   * @param told null when nothing is told of it
-   * @param stored null when it is not there
-   */
+ * A value that differs between the events and the tables.
+ * @param path such as {@code cluster:orders/paused}
+ * @param told the replayed value, if any
+ * @param stored the stored value, if any
+ */
   public record Difference(String path, @Nullable String told, @Nullable String stored) {}
 
   public boolean holds() {

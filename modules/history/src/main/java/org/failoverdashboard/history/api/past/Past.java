@@ -11,12 +11,10 @@ public interface Past {
   Duration LONGEST_PLAYBACK = Duration.ofDays(1);
 
   /**
-   * Everything at a moment, each cluster as this observer saw it, or another where this one did not
-   * watch then.
-   *
-   * @throws BeyondHistoryException when nothing is known of that moment
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns the fleet at a past time, preferring this instance's views.
+ * @throws BeyondHistoryException if the time is outside the stored history
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   PastFleet fleet(Instant at);
 
   /**
@@ -28,12 +26,10 @@ public interface Past {
   Optional<PastCluster> cluster(String name, Instant at);
 
   /**
-   * How a cluster changed between two moments, as one observer saw it; empty when none of that name
-   * was ever watched.
-   *
-   * @param from before {@code to}, at most {@link #LONGEST_PLAYBACK}
-   * @throws BeyondHistoryException when it ends before history begins, or begins in the future
-   * @throws HistoryUnavailableException when the control database does not answer
-   */
+ * Returns the changes of a cluster in a range; empty if it was never monitored.
+ * @param from at most {@link #LONGEST_PLAYBACK} before {@code to}
+ * @throws BeyondHistoryException if the range is outside the stored history
+ * @throws HistoryUnavailableException if the control database is unavailable
+ */
   Optional<Playback> playback(String name, Instant from, Instant to);
 }

@@ -27,13 +27,8 @@ public record PastNode(
     @Nullable Numbers numbers) {
 
   /**
-   * What a sample says of a node; of the minutes and hours that older samples are added up to, the
-   * mean.
-   *
-   * @param lagBytes WAL of the primary that it had not replayed; null when unknown, so for the rest
-   * @param lagMs how long ago the primary had stood where it had replayed to, in ms
-   * @param roundTripMs of a probe, in ms
-   */
+ * A node's metrics from a sample, or the means from a rollup. Unknown values are null.
+ */
   public record Numbers(
       Instant at, @Nullable Long lagBytes, @Nullable Double lagMs, @Nullable Double roundTripMs) {}
 

@@ -27,16 +27,14 @@ public record Redecision(
   }
 
   /**
-   * A moment that was decided about twice.
-   *
-   * @param observer who decided then
-   * @param recordedRule the rule that decided then
-   * @param decided the decision under the policy of then
-   * @param otherwise that under the other policy
-   * @param seen what the observations meant then
-   * @param otherwiseSeen what they would have meant: silence limits belong to the policy
-   * @param differs true when the two are not the same rule and the same node
-   */
+ * One snapshot evaluated under both policies.
+ * @param observer the instance that decided
+ * @param decided the decision under the original policy
+ * @param otherwise the decision under the alternative policy
+ * @param seen the original diagnosis
+ * @param otherwiseSeen the diagnosis with the alternative timeouts
+ * @param differs whether the rule or the chosen node differs
+ */
   public record Step(
       Instant at,
       String observer,

@@ -19,7 +19,9 @@ public final class Lateness {
   /** As many minutes as a chart has points. */
   private static final Duration EACH = Duration.ofDays(3);
 
-  /** Nobody watches any more of whom there is nothing since then. */
+  /**
+ * A node without samples for this long is no longer monitored.
+ */
   private static final Duration LATELY = Duration.ofMinutes(3);
 
   private Lateness() {}

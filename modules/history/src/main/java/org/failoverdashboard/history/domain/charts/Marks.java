@@ -32,7 +32,9 @@ public final class Marks {
   public static final Set<String> TYPES =
       Set.of(SUSPECTED, ORDERED, PROMOTED, STATE, PAUSED, RESUMED, MAINTAINED, RELEASED);
 
-  /** Of a server that does not run, or runs and takes nobody yet. */
+  /**
+ * States of a server that is stopped or does not accept connections.
+ */
   private static final Set<String> GONE = Set.of("DOWN", "STARTING", "REJECTING");
 
   /** What is seen of a node is one of these when it serves again. */

@@ -61,10 +61,9 @@ public final class EventSchemas {
   }
 
   /**
-   * The payload in the shape of now. What a newer version of the program wrote stays as it is.
-   *
-   * @param version in which it was written
-   */
+ * Converts a payload to the current version. Payloads from newer releases are unchanged.
+ * @param version the stored version
+ */
   public Map<String, Object> upcast(String type, int version, Map<String, Object> payload) {
     Map<String, Object> upcast = payload;
     for (Upcaster upcaster : upcasters.getOrDefault(type, List.of())) {

@@ -20,17 +20,20 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * @param events the number deleted in this run
  */
 public record RetiredEvents(String stream, Link end, long events) {
-  /** Where it is told. */
+  /**
+ * The stream that records deletions.
+ */
   public static final String STREAM = "retention";
 
-  /** The type of the events that tell it. */
+  /**
+ * The event type.
+ */
   public static final String TYPE = "history.retired";
 
   /**
-   * The event that tells of them.
-   *
-   * @param before what happened before this moment may be gone
-   */
+ * Creates the event that records a deletion.
+ * @param before the retention cutoff
+ */
   public static DomainEvent told(
       UUID id, Instant at, Actor by, Instant before, List<RetiredEvents> retired) {
     long events = retired.stream().mapToLong(RetiredEvents::events).sum();
@@ -52,7 +55,9 @@ public record RetiredEvents(String stream, Link end, long events) {
             retired.stream().map(RetiredEvents::payload).toList()));
   }
 
-  /** Before which moment events may be gone; empty for an event that tells of something else. */
+  /**
+ * Returns the retention cutoff; empty for other event types.
+ */
   public static Optional<Instant> before(DomainEvent event) {
     if (!event.type().equals(TYPE) || !(event.payload().get("before") instanceof String moment)) {
       return Optional.empty();

@@ -22,13 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the state of an incident from its events. */
 public final class IncidentProjection {
-  /** What the types of all events that tell of a phase begin with. */
+  /**
+ * The prefix of all phase event types.
+ */
   public static final String TYPE_PREFIX = "incident.";
 
-  /** Somebody has it in hand from then on. */
+  /**
+ * The event type of an acknowledgement.
+ */
   public static final String TAKEN = "incident.taken";
 
-  /** How a loss that was excluded was told before that was told as such. */
+  /**
+ * Identifies a lossless promotion in events that predate the {@code loss_excluded} field.
+ */
   private static final String NOTHING_LOST = "nothing ";
 
   private static final String CLUSTER_STREAM = DomainEvent.clusterStream("");
@@ -38,7 +44,9 @@ public final class IncidentProjection {
           .collect(Collectors.toUnmodifiableMap(IncidentProjection::type, Function.identity()));
 
   private record Step(IncidentPhase phase, DomainEvent event) {
-    /** By the monotonic clock of whoever saw the whole incident; else by the wall clock. */
+    /**
+ * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
+ */
     double elapsedMs(Instant startedAt) {
       return event.payload().get("elapsed_ms") instanceof Number ms
           ? ms.doubleValue()
@@ -62,16 +70,17 @@ public final class IncidentProjection {
     return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the event changes what an incident looks like: a phase, or who has it in hand. */
+  /**
+ * Returns whether the event changes an incident's phase or assignee.
+ */
   public static boolean tells(DomainEvent event) {
     return step(event).isPresent() || (event.type().equals(TAKEN) && event.incident() != null);
   }
 
   /**
-   * The incident after these events; empty when none of them tells of a phase.
-   *
-   * @param events of one incident, in the order in which they happened
-   */
+ * Returns the incident; empty if there is no phase event.
+ * @param events of one incident, in chronological order
+ */
   public static Optional<Incident> project(List<DomainEvent> events) {
     List<Step> steps = events.stream().flatMap(event -> step(event).stream()).toList();
     UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
@@ -131,7 +140,9 @@ public final class IncidentProjection {
     return in == null ? null : blocked.event().at().plusMillis(in);
   }
 
-  /** The first write of the node that leads in the end: who takes over proves it once more. */
+  /**
+ * Returns the first write on the final primary. A new leader instance repeats the check.
+ */
   private static Optional<Step> writable(List<Step> steps) {
     Optional<Step> last = last(steps, IncidentPhase.WRITABLE);
     return steps.stream()
@@ -141,9 +152,8 @@ public final class IncidentProjection {
   }
 
   /**
-   * By the monotonic clock of whoever saw the whole outage; by the wall clock where another
-   * observer took over in between.
-   */
+ * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
+ */
   private static Long rtoMs(List<Step> steps, Step writable, Instant startedAt) {
     Long told = writable.number("rto_ms");
     if (told != null) {
@@ -158,7 +168,9 @@ public final class IncidentProjection {
     return Math.max(0, Duration.between(begun, writable.event().at()).toMillis());
   }
 
-  /** As whoever chose the new primary judged it; who only finishes the promotion says nothing. */
+  /**
+ * Uses the estimate made when the candidate was chosen. A resumed promotion records none.
+ */
   private static @Nullable Long rpoBytes(List<Step> steps) {
     return judged(steps).map(step -> step.number("loss_bytes")).orElse(null);
   }
@@ -205,17 +217,17 @@ public final class IncidentProjection {
   }
 
   /**
-   * The old primary's rejoining changes nothing. Nor does an observer that ends what has ended: one
-   * that told of it while nobody led cannot know whether another one ended it since. And nothing
-   * does once its cluster was deleted.
-   */
+ * Ignores rejoins, events after the cluster's deletion, and a recovery after the end. An instance that opened an incident without a leader cannot know that another has ended it.
+ */
   private static boolean changes(Step before, Step step) {
     return before.phase() != IncidentPhase.CLOSED
         && step.phase() != IncidentPhase.REJOINED
         && (step.phase() != IncidentPhase.RECOVERED || !hasEnded(stateAfter(before.phase())));
   }
 
-  /** Whoever sees a cluster well again may not know that another node was promoted for it. */
+  /**
+ * An instance that sees a recovery may be unaware of an earlier promotion.
+ */
   private static State state(Step deciding, boolean promoted) {
     State state = stateAfter(deciding.phase());
     return promoted && state == State.RECOVERED ? State.RESOLVED : state;

@@ -23,7 +23,9 @@ public final class IncidentTrails {
   public static final Comparator<UUID> NEWEST_FIRST =
       Comparator.comparing(UUID::toString).reversed();
 
-  /** A region may fall with a thousand clusters: the end of each is to be told. */
+  /**
+ * Large enough to track every incident when a region with a thousand clusters fails.
+ */
   public static final int MOST_OPEN = 2_000;
 
   private final int capacity;

@@ -39,7 +39,9 @@ final class Outages {
     return total;
   }
 
-  /** Empty while a switchover has not taken the writers away. */
+  /**
+ * Returns empty for a switchover that has not blocked writes.
+ */
   static Optional<Outage> of(Incident incident, Instant now) {
     Optional<Instant> begin =
         isPlanned(incident)
@@ -48,7 +50,9 @@ final class Outages {
     return begin.map(from -> new Outage(from, later(from, end(incident, from, now))));
   }
 
-  /** A drill may be a switchover, or a fault that somebody caused. */
+  /**
+ * A drill is either a switchover or an injected fault.
+ */
   private static boolean isPlanned(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER, STALL -> false;

@@ -24,7 +24,9 @@ public final class InventoryProjection {
   private static final DateTimeFormatter MICROSECONDS =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-  /** What is told and is no state: passwords, and whose role the cluster's primary is. */
+  /**
+ * Event fields that are not part of the state.
+ */
   private static final Set<String> NO_STATE =
       Set.of("password", "password_stored", "patroni_password", "role");
 
@@ -163,13 +165,17 @@ public final class InventoryProjection {
     return with(cluster, "nodes", nodes);
   }
 
-  /** Changes of a node are told of {@code cluster/node}. */
+  /**
+ * Node events use the name {@code cluster/node}.
+ */
   private static String nodeName(DomainEvent event) {
     String name = String.valueOf(event.payload().get("name"));
     return name.substring(name.indexOf('/') + 1);
   }
 
-  /** What is done in a term tells that it was claimed. */
+  /**
+ * Any action in a term implies that the term was claimed.
+ */
   private static Map<String, Object> inTerm(Map<String, Object> cluster, DomainEvent event) {
     return term(event.payload()) > term(cluster)
         ? with(cluster, "term", term(event.payload()))

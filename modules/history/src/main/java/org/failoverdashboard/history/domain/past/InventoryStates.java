@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The states of all regions and clusters, by stream, as {@link InventoryProjection} has them. */
 public final class InventoryStates {
-  /** What holds where an older version of the program said nothing of it. */
+  /**
+ * Defaults for fields that earlier releases did not record.
+ */
   private static final Map<String, Object> DEFAULTS = defaults();
 
   private final Map<String, Map<String, Object>> states = new TreeMap<>();
@@ -38,7 +40,9 @@ public final class InventoryStates {
     states.compute(event.stream(), (_, before) -> InventoryProjection.after(before, event));
   }
 
-  /** Whether these, which were told, are those that are stored. */
+  /**
+ * Compares these replayed states with the stored ones.
+ */
   public InventoryProof compare(InventoryStates stored) {
     JsonNode told = tree();
     JsonNode there = stored.tree();

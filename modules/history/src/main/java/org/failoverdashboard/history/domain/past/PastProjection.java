@@ -15,7 +15,9 @@ import org.failoverdashboard.history.api.past.PastNode.Numbers;
 
 /** Computes cluster states at a past time from the preceding views and samples. */
 public final class PastProjection {
-  /** Samples are taken once a second: after so long without one nobody was watching. */
+  /**
+ * Samples are taken every second, so a gap this long means that monitoring had stopped.
+ */
   public static final Duration UNWATCHED_AFTER = Duration.ofSeconds(15);
 
   private static final String CREATED = "inventory.cluster_created";
@@ -59,14 +61,11 @@ public final class PastProjection {
   }
 
   /**
-   * The clusters at that moment, by name, each as one observer saw it: one that still watched
-   * rather than one that did not, then this one, then whoever saw it change last.
-   *
-   * @param views of each cluster and observer the last one at or before the moment
-   * @param existence which of them there were at all
-   * @param numbers the nearest samples before it, no older than {@link #UNWATCHED_AFTER}
-   * @param here this observer's name
-   */
+ * Selects one view per cluster. It prefers an instance that was still monitoring, then this instance, then the latest change.
+ * @param views the latest view of each cluster and instance
+ * @param numbers the preceding samples within {@link #UNWATCHED_AFTER}
+ * @param here this instance's name
+ */
   public static List<PastCluster> clusters(
       Collection<PastCluster> views,
       Existence existence,

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * is needed to read it.
  */
 public final class ViewEvents {
-  /** The type of the event that tells how a view changed. */
+  /**
+ * The event type.
+ */
   public static final String TYPE = "cluster.view_changed";
 
   private ViewEvents() {}

@@ -28,7 +28,9 @@ public final class ReplicaSource implements DataSource, ReportSource {
 
   private static final String POSITION = "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')";
 
-  /** A server that is not in recovery is nobody's replica (any more). */
+  /**
+ * A server that is not in recovery is not a replica.
+ */
   private static final String REPLAYED =
       """
       select case when pg_is_in_recovery()
@@ -65,7 +67,9 @@ public final class ReplicaSource implements DataSource, ReportSource {
     this.seen = new Seen(time.nanoTime(), null, "it has not been checked yet", true);
   }
 
-  /** Asks both how they stand; what fails is an answer, too. */
+  /**
+ * Refreshes the availability of both servers and the replica's lag.
+ */
   public synchronized void check() {
     if (replica == null) {
       return;

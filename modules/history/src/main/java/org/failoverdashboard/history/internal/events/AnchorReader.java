@@ -60,7 +60,9 @@ final class AnchorReader {
     return Sql.list(control, sql, AnchorReader::anchor, stream).stream().findFirst();
   }
 
-  /** Those of which something else was told, or nothing, and those that are missing. */
+  /**
+ * Returns anchors that are missing or do not match the retention log.
+ */
   List<Broken> untold() throws SQLException {
     return Sql.list(control, UNTOLD, AnchorReader::broken);
   }

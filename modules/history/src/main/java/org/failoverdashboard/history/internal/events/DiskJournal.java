@@ -109,7 +109,9 @@ public final class DiskJournal implements AutoCloseable {
     return found;
   }
 
-  /** Removes what {@link #oldest} gave last: it is where it belongs. */
+  /**
+ * Removes the entries last returned by {@link #oldest}.
+ */
   public void removeOldest() throws IOException {
     for (int length : handedOut) {
       head += FRAME + length;

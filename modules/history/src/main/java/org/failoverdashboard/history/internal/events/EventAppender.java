@@ -30,7 +30,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * when its outcome is unknown.
  */
 public final class EventAppender {
-  /** Any number that nobody else locks: "history" in ASCII. */
+  /**
+ * An arbitrary unique lock key: "history" in ASCII.
+ */
   private static final long APPEND_LOCK = 0x686973746f7279L;
 
   private static final String INSERT =
@@ -72,7 +74,9 @@ public final class EventAppender {
     });
   }
 
-  /** How many events a stream has had: what {@link #append(DomainEvent, long)} wants to hear. */
+  /**
+ * Returns the stream version to pass to {@link #append(DomainEvent, long)}.
+ */
   public long version(String stream) throws SQLException {
     return transaction(connection -> version(connection, stream));
   }
@@ -113,7 +117,9 @@ public final class EventAppender {
     }
   }
 
-  /** Appends events in the transaction of the change that they tell of. */
+  /**
+ * Appends events in the transaction of the change that they describe.
+ */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
     append(connection, events.stream().map(CurrentRequest::mark).map(EventContent::of).toList());
   }

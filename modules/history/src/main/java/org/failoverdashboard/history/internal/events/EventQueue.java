@@ -36,7 +36,9 @@ public final class EventQueue {
   private long done;
   private int awaiting;
 
-  /** How often somebody began to wait: who waits briefly may have left before that is noticed. */
+  /**
+ * Counts calls to wait, so that a short wait is not missed.
+ */
   private long asked;
 
   /**
@@ -76,10 +78,8 @@ public final class EventQueue {
   }
 
   /**
-   * Takes the oldest, but where there are fewer it waits a moment for more, unless somebody waits
-   * until they are done: many events of one failover come within milliseconds of each other, while
-   * the cores and the disk are wanted for the failover itself.
-   */
+ * Takes a batch, waiting briefly for more events unless a caller awaits durability. Batching leaves CPU and disk capacity to a running failover.
+ */
   public List<DomainEvent> gather(int limit, Duration patience, Duration moment)
       throws InterruptedException {
     List<DomainEvent> first = take(limit, patience);
@@ -92,7 +92,9 @@ public final class EventQueue {
     return batch;
   }
 
-  /** So many of those taken first need to wait no longer. */
+  /**
+ * Marks the oldest taken events as processed.
+ */
   public void done(int count) {
     waiting.addAndGet(-count);
     lock.lock();

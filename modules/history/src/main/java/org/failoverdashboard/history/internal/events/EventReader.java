@@ -26,7 +26,9 @@ public final class EventReader {
         from event
       """;
 
-  /** What is kept for going back in time only is no news. */
+  /**
+ * Excludes the view streams, which serve only point-in-time queries.
+ */
   private static final String NEWS = "stream not like 'view:%'";
 
   /** Goes from stream to stream in the index instead of over all events. */

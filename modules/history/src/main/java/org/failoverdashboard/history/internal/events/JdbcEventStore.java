@@ -48,9 +48,8 @@ public final class JdbcEventStore implements EventStore {
       """;
 
   /**
-   * Whoever leads ends what has a row in {@code open_incident}, a failover that runs, and one whose
-   * commits wait for its old primary to stream: unless that node was taken away for good.
-   */
+ * Excludes incidents that the leader instance will end: those in {@code open_incident}, running failovers, and failovers whose commits wait for a former primary that still exists.
+ */
   private static final String SEEN_WELL =
       """
       with begun as materialized (
@@ -108,7 +107,9 @@ public final class JdbcEventStore implements EventStore {
     }
   }
 
-  /** Ends what was left open; nobody is held up where there is nothing. */
+  /**
+ * Closes abandoned incidents. It takes the append lock only if there are any.
+ */
   public void endLeftOpen() throws SQLException {
     try (Connection connection = control.getConnection()) {
       if (seenWell(connection).isEmpty() && ofDeleted(connection).isEmpty()) {
@@ -117,7 +118,7 @@ public final class JdbcEventStore implements EventStore {
     }
     new EventAppender(control)
         .transaction(connection -> {
-          // While nobody else appends, so that each is ended once.
+          // Hold the lock so that each incident is closed once.
           EventAppender.lock(connection);
           return appendAll(connection, seenWell(connection))
               + appendAll(connection, ofDeleted(connection));

@@ -21,9 +21,13 @@ public final class RecentHistory {
   public static final int EVENTS = 500;
   static final int INCIDENTS = 200;
 
-  /** Whoever is told what is new; returns at once. */
+  /**
+ * Receives new events and incident changes. It must not block.
+ */
   public interface Listener {
-    /** Where no program runs around the store, as in a restore. */
+    /**
+ * For use outside the application, such as in a restore.
+ */
     Listener NONE =
         new Listener() {
           @Override
@@ -47,9 +51,8 @@ public final class RecentHistory {
   }
 
   /**
-   * Takes in an event from here or from the store and tells the listener, in order: hence under the
-   * lock.
-   */
+ * Adds an event and notifies the listener. The lock preserves the order.
+ */
   public synchronized void add(RecordedEvent event) {
     if (events.containsKey(event.event().id())) {
       // Recorded here too, and stored with the change that it tells of.
@@ -84,12 +87,10 @@ public final class RecentHistory {
   }
 
   /**
-   * Retention let go of what happened before a moment: what the store holds no longer is not here
-   * either, so that whoever starts now remembers the same.
-   *
-   * @param stored the ids of the newest events there are
-   * @param incidents the ids of the newest incidents there are
-   */
+ * Evicts entries that retention deleted, so that all instances show the same history.
+ * @param stored the IDs of the newest remaining events
+ * @param incidents the IDs of the newest remaining incidents
+ */
   synchronized void forget(Instant before, Set<UUID> stored, Set<UUID> incidents) {
     events
         .values()

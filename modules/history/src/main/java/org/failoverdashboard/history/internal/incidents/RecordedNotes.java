@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
 public final class RecordedNotes implements IncidentNotes {
-  /** While a cluster fails over, its history moves on all the time. */
+  
   private static final int ATTEMPTS = 10;
 
-  /** Everything that was told of an incident by now. */
+  /**
+ * Reads all events of an incident.
+ */
   public interface Told {
     List<RecordedEvent> of(UUID incident) throws SQLException;
   }
@@ -104,7 +106,9 @@ public final class RecordedNotes implements IncidentNotes {
     }
   }
 
-  /** Two people may end it at once, and one of them has to hear that it is done. */
+  /**
+ * Uses optimistic locking, so that only one of two concurrent completions succeeds.
+ */
   private void end(UUID followUp, DomainEvent done) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       long seen = appender.version(done.stream());

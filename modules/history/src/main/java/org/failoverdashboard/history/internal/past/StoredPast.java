@@ -119,9 +119,8 @@ public final class StoredPast implements Past {
   }
 
   /**
-   * Who is to be asked about that time: this observer if it watched, else the one that saw most
-   * change, rather one that watched; empty when nobody ever had a view.
-   */
+ * Selects this instance if it was monitoring, otherwise the instance that saw the most changes. Returns empty if there are no views.
+ */
   private Optional<String> observer(String stream, Instant from, Instant to) throws SQLException {
     Map<String, Long> changes = views.changes(stream, from, to);
     List<PastCluster> seen = domain(views.last(stream, to)).stream().map(ViewEvents::read).toList();

@@ -5,13 +5,17 @@ import org.failoverdashboard.history.api.charts.Sample;
 
 /** Buffers samples while the control database is unavailable. Used by one thread. */
 public interface SampleJournal {
-  /** Whether they are kept, all of them. */
+  /**
+ * Appends all samples; returns false if they cannot be stored.
+ */
   boolean keep(List<Sample> samples);
 
   /** The oldest batch that is kept. */
   List<Sample> oldest();
 
-  /** What {@link #oldest} gave last is in the store. */
+  /**
+ * Removes the entries last returned by {@link #oldest}.
+ */
   void removeOldest();
 
   /** How many are kept; may be asked by any thread. */
@@ -20,7 +24,9 @@ public interface SampleJournal {
   /** How many were kept and could not be read again; may be asked by any thread. */
   long lost();
 
-  /** What waits waits in memory. */
+  /**
+ * A disabled journal, which leaves pending entries in memory.
+ */
   SampleJournal NONE =
       new SampleJournal() {
         @Override

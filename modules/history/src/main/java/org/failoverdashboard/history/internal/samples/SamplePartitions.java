@@ -26,7 +26,9 @@ public final class SamplePartitions {
     this.control = control;
   }
 
-  /** Makes those that are missing for rows from one moment to another. */
+  /**
+ * Creates the missing partitions for a time range.
+ */
   public void make(SampleLevel level, Instant from, Instant to) throws SQLException {
     try (Connection connection = control.getConnection()) {
       make(connection, level, from, to);

@@ -57,9 +57,8 @@ public final class SampleStore {
   }
 
   /**
-   * Writes those that are not there yet: nobody knows what came of an earlier attempt. They may be
-   * older than every partition.
-   */
+ * Writes samples, skipping those stored by an earlier attempt. It creates partitions for old samples.
+ */
   public void appendAgain(List<Sample> samples) throws SQLException {
     write(
         samples,

@@ -57,7 +57,9 @@ public final class SampleUpkeep {
     }
   }
 
-  /** Adds up what is due; how many minutes and hours that were. */
+  /**
+ * Runs the pending rollups and returns the number of buckets processed.
+ */
   public int rollUp() throws SQLException {
     return rollUp.all(BUCKETS);
   }
@@ -84,7 +86,9 @@ public final class SampleUpkeep {
         .orElse(Instant.MAX);
   }
 
-  /** Those that somebody still has to end, also where memory reaches not so far back. */
+  /**
+ * Reads the database, because old open incidents may not be in memory.
+ */
   private Stream<Instant> toldOpen() throws SQLException {
     String sql = "select min(told_at) from open_incident";
     return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));
