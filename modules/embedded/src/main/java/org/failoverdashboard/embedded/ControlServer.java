@@ -98,9 +98,7 @@ public final class ControlServer implements AutoCloseable {
     return settings.given("FAILOVER_DB_USER").orElse(DEFAULT_NAME);
   }
 
-  /**
- * Connects as the owner role if one is configured, otherwise as the runtime role.
- */
+  /** Connects as the owner role if one is configured, otherwise as the runtime role. */
   static DataSource givenOwner(ProgramSettings settings) {
     return settings
         .given("FAILOVER_DB_OWNER_USER")

@@ -37,9 +37,11 @@ public final class EarlierControl {
   }
 
   /**
- * Finds an outdated database. Returns empty if its binaries are missing; the current server then rejects the data with instructions.
- * @param cache contains the binaries of earlier releases
- */
+   * Finds an outdated database. Returns empty if its binaries are missing; the current server then
+   * rejects the data with instructions.
+   *
+   * @param cache contains the binaries of earlier releases
+   */
   public static Optional<EarlierControl> find(ProgramSettings settings, BinaryCache cache) {
     if (!settings.hasOwnDatabase()) {
       return Optional.empty();
@@ -71,9 +73,7 @@ public final class EarlierControl {
     return place.resolve(BACKUP);
   }
 
-  /**
- * Starts the database with the binaries of its own version.
- */
+  /** Starts the database with the binaries of its own version. */
   public ControlServer open(Time time) throws IOException {
     refuseSecondCopy();
     BinaryCache.deleteTree(place.resolveSibling(NEXT));
@@ -87,16 +87,12 @@ public final class EarlierControl {
         new PostgresServer(present.installedIn(programs), time), ControlRoles.OWNER, secrets);
   }
 
-  /**
- * Creates the replacement database.
- */
+  /** Creates the replacement database. */
   public NewControlServer successor(Time time) {
     return NewControlServer.begin(settings, time);
   }
 
-  /**
- * Marks the upgrade as successful, so that the next start deletes the old copy.
- */
+  /** Marks the upgrade as successful, so that the next start deletes the old copy. */
   public static void prove(ProgramSettings settings) {
     Path place = settings.directory().resolve("control");
     try {
@@ -108,9 +104,7 @@ public final class EarlierControl {
     }
   }
 
-  /**
- * Moves a complete database into place and keeps the previous one under its version number.
- */
+  /** Moves a complete database into place and keeps the previous one under its version number. */
   static void replace(Path place, Path by) throws IOException {
     Path next = place.resolveSibling(NEXT);
     Files.move(by, next, StandardCopyOption.ATOMIC_MOVE);

@@ -44,8 +44,9 @@ final class Forker {
   private Forker() {}
 
   /**
- * Checks for {@code --pdeathsig}, added in util-linux 2.33 and missing in RHEL 8 and Ubuntu 18.04. Searching the binary is faster than running it.
- */
+   * Checks for {@code --pdeathsig}, added in util-linux 2.33 and missing in RHEL 8 and Ubuntu
+   * 18.04. Searching the binary is faster than running it.
+   */
   static boolean sendsParentDeathSignal(Path setpriv) {
     try {
       return Files.isExecutable(setpriv)

@@ -162,8 +162,9 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
- * Returns a warning if the listen address is not local. Liberty would start without that listener.
- */
+   * Returns a warning if the listen address is not local. Liberty would start without that
+   * listener.
+   */
   public static Optional<String> strangeAddress(String scheme, Map<String, String> variables) {
     String host = host(scheme, variables);
     return refusal(host, 0).isEmpty()
@@ -235,9 +236,7 @@ public final class LibertyServer implements AutoCloseable {
     return health().filter(answer -> answer.statusCode() == 200).isPresent();
   }
 
-  /**
- * Returns why the reachable control database cannot be used; otherwise an empty string.
- */
+  /** Returns why the reachable control database cannot be used; otherwise an empty string. */
   public String refused() {
     if (health().filter(answer -> answer.body().contains("\"FAILED\"")).isEmpty()) {
       return "";
@@ -272,9 +271,7 @@ public final class LibertyServer implements AutoCloseable {
     return running != null && running.isAlive();
   }
 
-  /**
- * Suspends the server. Connections stay open but get no response.
- */
+  /** Suspends the server. Connections stay open but get no response. */
   public void pause() {
     running().signal(Signal.STOP);
   }
@@ -285,9 +282,10 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
- * Waits for the process to exit.
- * @return an exception with the end of the log, which the next start deletes
- */
+   * Waits for the process to exit.
+   *
+   * @return an exception with the end of the log, which the next start deletes
+   */
   public EmbeddedServerException awaitEnd() {
     ChildProcess running = Objects.requireNonNull(process, "Liberty was not started");
     while (!running.awaitExit(Duration.ofDays(1))) {
@@ -388,9 +386,7 @@ public final class LibertyServer implements AutoCloseable {
     return command;
   }
 
-  /**
- * Assumes a large fleet if the size is unknown.
- */
+  /** Assumes a large fleet if the size is unknown. */
   private boolean isFleetSmall() {
     String tuning = settings.environment().getOrDefault(TUNING, "").strip();
     return tuning.isEmpty() ? Files.exists(smallFleet()) : tuning.equalsIgnoreCase("small");
@@ -453,8 +449,9 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
- * Returns the configuration file that Admin Center edits. It is in the output directory if the configuration directory is read-only, as in a Debian package or a container.
- */
+   * Returns the configuration file that Admin Center edits. It is in the output directory if the
+   * configuration directory is read-only, as in a Debian package or a container.
+   */
   public static Path ownSettings(Path conf, Path outputDirectory) {
     Path own = conf.resolve(OWN);
     Path kept = outputDirectory.resolve("conf").resolve(OWN);
@@ -501,9 +498,7 @@ public final class LibertyServer implements AutoCloseable {
     throw new EmbeddedServerException(Reason.PORT_TAKEN, PortOwner.taken(port, variable));
   }
 
-  /**
- * Returns the bind error, or an empty string if the address is available.
- */
+  /** Returns the bind error, or an empty string if the address is available. */
   private static String refusal(String host, int port) {
     boolean any = ANY.matcher(host).matches();
     try (ServerSocket socket = new ServerSocket()) {

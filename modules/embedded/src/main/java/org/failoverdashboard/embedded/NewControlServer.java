@@ -74,8 +74,9 @@ public final class NewControlServer implements AutoCloseable {
   }
 
   /**
- * Grants the runtime role its privileges, so that CLI commands work before the first start. A role that does not exist yet gets them at startup.
- */
+   * Grants the runtime role its privileges, so that CLI commands work before the first start. A
+   * role that does not exist yet gets them at startup.
+   */
   public void grantDailyWork() throws SQLException {
     try (Connection connection = source.getConnection()) {
       String sql = "select grant_daily_work(rolname) from pg_roles where rolname = ?::name";
@@ -83,9 +84,7 @@ public final class NewControlServer implements AutoCloseable {
     }
   }
 
-  /**
- * Marks the database as complete.
- */
+  /** Marks the database as complete. */
   public void keep() {
     kept = true;
   }

@@ -25,10 +25,13 @@ public final class Platform {
   }
 
   /**
- * Prevents root from creating files that a service user could not read.
- * <p>The check is skipped without systemd (sd_booted(3)), for directories that root has used before, and for unnamed owners or {@code nobody} (exports(5), {@code root_squash}).
- * @throws EmbeddedServerException naming the user to run as
- */
+   * Prevents root from creating files that a service user could not read.
+   *
+   * <p>The check is skipped without systemd (sd_booted(3)), for directories that root has used
+   * before, and for unnamed owners or {@code nobody} (exports(5), {@code root_squash}).
+   *
+   * @throws EmbeddedServerException naming the user to run as
+   */
   public static void refuseRoot(Path directory) {
     refuseRoot(directory, Files.isDirectory(Path.of("/run/systemd/system")));
   }
@@ -69,9 +72,7 @@ public final class Platform {
     }
   }
 
-  /**
- * Returns the host name, which is the default instance name.
- */
+  /** Returns the host name, which is the default instance name. */
   public static String hostName() {
     try {
       return InetAddress.getLocalHost().getHostName();

@@ -31,9 +31,10 @@ public final class PortAllocator {
   }
 
   /**
- * Returns a free port.
- * @throws IllegalStateException if none is left
- */
+   * Returns a free port.
+   *
+   * @throws IllegalStateException if none is left
+   */
   public synchronized int next() {
     for (int attempt = 0; attempt < 10 * (END - FIRST); attempt++) {
       int port = random.nextInt(FIRST, END);

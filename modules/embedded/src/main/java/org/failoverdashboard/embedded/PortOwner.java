@@ -13,9 +13,7 @@ final class PortOwner {
 
   private PortOwner() {}
 
-  /**
- * Returns an error message that names the port's owner and the setting to change.
- */
+  /** Returns an error message that names the port's owner and the setting to change. */
   static String taken(int port, String variable) {
     return "Port "
         + port

@@ -168,9 +168,7 @@ public final class PostgresServer implements AutoCloseable {
     }
   }
 
-  /**
- * Suspends the server. Connections stay open but get no response.
- */
+  /** Suspends the server. Connections stay open but get no response. */
   public void pause() {
     running().signalTree(Signal.STOP);
   }
@@ -192,8 +190,9 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
- * Opens a superuser connection. It uses read committed, because a standby rejects serializable transactions (PostgreSQL manual, 26.4.5).
- */
+   * Opens a superuser connection. It uses read committed, because a standby rejects serializable
+   * transactions (PostgreSQL manual, 26.4.5).
+   */
   public Connection connect(String database) throws SQLException {
     Properties properties = new Properties();
     properties.setProperty("options", "-c default_transaction_isolation=read\\ committed");

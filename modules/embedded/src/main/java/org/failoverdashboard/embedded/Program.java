@@ -19,9 +19,7 @@ public final class Program implements AutoCloseable {
   /** For a new control database with its first WAL, Liberty's caches and some logs. */
   private static final long MEGABYTES = 250;
 
-  /**
- * The number of waits for external dependencies.
- */
+  /** The number of waits for external dependencies. */
   private static final int ROUNDS = 12;
 
   private static final Duration ROUND = Duration.ofSeconds(10);
@@ -51,9 +49,10 @@ public final class Program implements AutoCloseable {
   }
 
   /**
- * Checks disk space, ports and the listen address before anything is created.
- * @throws EmbeddedServerException if a check fails
- */
+   * Checks disk space, ports and the listen address before anything is created.
+   *
+   * @throws EmbeddedServerException if a check fails
+   */
   public static void require(ProgramSettings settings) {
     DiskSpace.require(settings.directory(), MEGABYTES, "Failover Dashboard");
     LibertyServer.refusePorts(settings.environment(), settings.httpPort(), settings.httpsPort());
@@ -65,17 +64,16 @@ public final class Program implements AutoCloseable {
     }
   }
 
-  /**
- * An instance may start while external dependencies are unavailable.
- */
+  /** An instance may start while external dependencies are unavailable. */
   private static boolean hasToGetReady(ProgramSettings settings) {
     return settings.hasOwnDatabase() && settings.hasOwnRedis();
   }
 
   /**
- * Starts all processes without waiting for the application; see {@link #awaitReady}.
- * @throws EmbeddedServerException after stopping all processes, if one fails to start
- */
+   * Starts all processes without waiting for the application; see {@link #awaitReady}.
+   *
+   * @throws EmbeddedServerException after stopping all processes, if one fails to start
+   */
   public static Program start(ProgramSettings settings, Time time) {
     require(settings);
     ProgramSecrets.requireThoseOf(settings);
@@ -100,9 +98,11 @@ public final class Program implements AutoCloseable {
   }
 
   /**
- * Waits for readiness, with a limit if dependencies are external. It returns early on a {@link LibertyServer#refused database error} that an administrator must fix.
- * @return whether the application is ready
- */
+   * Waits for readiness, with a limit if dependencies are external. It returns early on a {@link
+   * LibertyServer#refused database error} that an administrator must fix.
+   *
+   * @return whether the application is ready
+   */
   public boolean awaitUsable() {
     boolean ready = false;
     for (int round = 0; !ready && round < ROUNDS && liberty.refused().isEmpty(); round++) {

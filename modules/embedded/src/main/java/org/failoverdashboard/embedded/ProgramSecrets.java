@@ -43,9 +43,7 @@ public record ProgramSecrets(
   private static final int KEY_BYTES = 32;
   private static final String HMAC = "HmacSHA256";
 
-  /**
- * Longer than any session, so that a key rotation signs out no user.
- */
+  /** Longer than any session, so that a key rotation signs out no user. */
   private static final Duration PREVIOUS_KEPT = Duration.ofDays(1);
 
   /** Those in the directory; generated and written there the first time. */
@@ -83,9 +81,7 @@ public record ProgramSecrets(
     known.withKeys(known.secretKey(), known.previousKey(), now, directory);
   }
 
-  /**
- * Loads the secrets and discards an expired previous key.
- */
+  /** Loads the secrets and discards an expired previous key. */
   static ProgramSecrets toStartWith(Path directory, Instant now) {
     ProgramSecrets known = in(directory);
     Instant since = known.replacedAt();
@@ -148,8 +144,9 @@ public record ProgramSecrets(
   }
 
   /**
- * Derives a stable password for a database role or the metrics user. The superuser's password cannot be recovered from it.
- */
+   * Derives a stable password for a database role or the metrics user. The superuser's password
+   * cannot be recovered from it.
+   */
   public String passwordOf(String role) {
     try {
       Mac mac = Mac.getInstance(HMAC);

@@ -26,9 +26,7 @@ public record ProgramSettings(
     environment = Map.copyOf(environment);
   }
 
-  /**
- * Returns settings with free ports and no Redis persistence.
- */
+  /** Returns settings with free ports and no Redis persistence. */
   public static ProgramSettings onFreePorts(
       Path repository, Path directory, Map<String, String> environment) {
     PortAllocator ports = PortAllocator.shared();

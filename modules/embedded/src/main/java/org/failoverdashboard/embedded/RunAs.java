@@ -61,9 +61,7 @@ public sealed interface RunAs {
     }
   }
 
-  /**
- * Runs in a user namespace without ID mapping. Files remain owned by root.
- */
+  /** Runs in a user namespace without ID mapping. Files remain owned by root. */
   record UserNamespace() implements RunAs {
     @Override
     public List<String> prefix() {
@@ -79,9 +77,7 @@ public sealed interface RunAs {
     }
   }
 
-  /**
- * Drops root privileges, for hosts that forbid user namespaces.
- */
+  /** Drops root privileges, for hosts that forbid user namespaces. */
   record Dropped(int uid, int gid) implements RunAs {
     /** The user {@code nobody} of every Linux. */
     public static final Dropped NOBODY = new Dropped(65_534, 65_534);

@@ -41,7 +41,7 @@ class ProgramSecretsTest {
   }
 
   @Test
-  void whatIsNoMomentIsSaidWithItsFile() throws Exception {
+  void reportsInvalidTimestampWithFileName() throws Exception {
     ProgramSecrets.in(directory);
     Files.writeString(
         directory.resolve("secrets.properties"),

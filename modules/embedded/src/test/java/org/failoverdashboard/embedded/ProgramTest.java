@@ -189,7 +189,7 @@ final class ProgramTest {
   }
 
   @Test
-  void aPortThatIsTakenIsNamedWithItsSetting() throws IOException {
+  void reportsPortInUseWithItsSetting() throws IOException {
     try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       int port = other.getLocalPort();
 
@@ -201,7 +201,7 @@ final class ProgramTest {
 
   /** Of RFC 5737: no machine has it. */
   @Test
-  void anAddressOfNobodyIsRefusedWhereTheProgramWouldNeverGetReady() {
+  void rejectsNonLocalListenAddress() {
     variables.put("FAILOVER_HTTP_HOST", "192.0.2.1");
     assertThatCode(() -> start().kill())
         .as("an observer watches all the same")
@@ -211,7 +211,7 @@ final class ProgramTest {
     assertThatThrownBy(() -> start().kill())
         .isInstanceOf(EmbeddedServerException.class)
         .hasMessageStartingWith(
-            "FAILOVER_HTTP_HOST is 192.0.2.1, which is no address of this machine");
+            "FAILOVER_HTTP_HOST is 192.0.2.1, which is not an address of this machine");
   }
 
   @Test
@@ -227,7 +227,7 @@ final class ProgramTest {
   }
 
   @Test
-  void dataWithoutTheirSecretsAreRefusedBeforeOthersAreMade() throws IOException {
+  void rejectsDataDirectoryWithoutSecrets() throws IOException {
     variables.remove("FAILOVER_DB_HOST");
     Path data = Files.createDirectories(home.resolve("data"));
     Files.createFile(Files.createDirectory(data.resolve("control")).resolve("PG_VERSION"));
@@ -241,7 +241,7 @@ final class ProgramTest {
   /** Of Linux's own files, whose disk holds none of others. */
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "No directory without any room is known there")
-  void aFullDiskIsToldBeforeAnythingIsWritten() {
+  void reportsFullDiskBeforeWriting() {
     ProgramSettings full =
         new ProgramSettings(home, Path.of("/proc/failover"), 9080, 9443, variables, true);
 

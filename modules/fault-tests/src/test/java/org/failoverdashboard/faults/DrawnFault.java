@@ -23,17 +23,17 @@ record DrawnFault(Kind kind, int node, int other, Duration later) {
   enum Kind {
     CRASH("the host of %s dies"),
     FREEZE("the host of %s freezes"),
-    STOP("%s is stopped in order"),
-    RESTART("%s is restarted in order"),
+    STOP("%s is shut down cleanly"),
+    RESTART("%s is restarted cleanly"),
     CRASH_AND_START("the host of %s dies and starts again"),
-    DEAF_TO_THE_PROGRAM("nothing goes between %s and the program"),
-    CUT_FROM_THE_PROGRAM("connections of the program to %s are refused"),
-    DEAF_TO_ITS_PEERS("nothing goes from %s to its standbys or back"),
-    DEAF("nothing goes between %s and the program, or its standbys"),
-    DEAF_TO_ONE("nothing goes between %s and %s"),
+    DEAF_TO_THE_PROGRAM("%s is partitioned from Failover Dashboard"),
+    CUT_FROM_THE_PROGRAM("connections from Failover Dashboard to %s are refused"),
+    DEAF_TO_ITS_PEERS("%s is partitioned from its standbys"),
+    DEAF("%s is partitioned from Failover Dashboard and its standbys"),
+    DEAF_TO_ONE("%s is partitioned from %s"),
     RESTORED("%s is restored from last night's backup, as a server of its own"),
-    SWITCHOVER("somebody orders a switchover to %s"),
-    SWITCHOVER_TO_THE_BEST("somebody orders a switchover to the best standby");
+    SWITCHOVER("an operator requests a switchover to %s"),
+    SWITCHOVER_TO_THE_BEST("an operator requests a switchover to the best standby");
 
     private final String words;
 

@@ -161,7 +161,7 @@ final class DrawnTrial {
     }
     time.sleep(CALM);
     await(() -> isOver(room, observer));
-    note(awaitWrite(referee) ? "somebody takes writes" : "nobody takes writes");
+    note(awaitWrite(referee) ? "a node accepts writes" : "no node accepts writes");
     time.sleep(CALM);
     long back = time.nanoTime();
     servers.nodes().reversed().forEach(node -> bringBack(servers, node));
@@ -207,7 +207,7 @@ final class DrawnTrial {
       placed.add(
           new Placed(would.outcome() == Outcome.SWITCH_OVER, orders.place(order, ADMIN, null)));
     } catch (IOException | RuntimeException refused) {
-      note("which did not work: " + refused.getMessage());
+      note("failed: " + refused.getMessage());
     }
   }
 
@@ -254,8 +254,8 @@ final class DrawnTrial {
                 "found: %s %s: %s"
                     .formatted(finding.severity(), finding.check(), finding.consequence())));
     Optional<Decision> would = observer.explanations().primaryLost(id()).map(Explanation::decision);
-    would.ifPresent(decision ->
-        note("were the primary lost: " + decision.outcome() + ", " + decision.reason()));
+    would.ifPresent(
+        decision -> note("failover prediction: " + decision.outcome() + ", " + decision.reason()));
     return readiness.map(Readiness::ready).orElse(false)
         && would.map(Decision::outcome).filter(Outcome.FAIL_OVER::equals).isPresent();
   }
@@ -311,7 +311,7 @@ final class DrawnTrial {
     if (line.type().equals("cluster.considered")) {
       return; // each second, as long as something is wrong
     }
-    note("told: " + line.type() + " by " + line.actor() + ": " + line.reason());
+    note("event: " + line.type() + " by " + line.actor() + ": " + line.reason());
   }
 
   private void note(String what) {

@@ -66,7 +66,7 @@ final class DrawnVerdict {
                   lost,
                   seen.writes().size(),
                   seen.last(),
-                  atRisk ? "and the policy allows no loss" : "and nothing was said of it"));
+                  atRisk ? "and the policy allows no loss" : "and no risk of loss was reported"));
     }
     if (seen.skipped() > 0 && drawn.faults().stream().allMatch(DrawnFault::isOrder)) {
       broken.add(
@@ -93,7 +93,7 @@ final class DrawnVerdict {
             && (drawn.policy().maxLossBytes() > 0 || !drawn.exempt().isEmpty());
     if (!mayGoOn) {
       Referee.overlaps(seen.writes().stream().filter(write -> !isForgiven(write)).toList())
-          .forEach(pair -> broken.add("one-writer: both took writes at once: " + pair));
+          .forEach(pair -> broken.add("one-writer: two nodes accepted writes at once: " + pair));
     }
     // Counted from its first write since: a slow machine takes long to start it.
     Map<String, LongSummaryStatistics> returned =
@@ -103,7 +103,7 @@ final class DrawnVerdict {
                 Collectors.groupingBy(Write::node, Collectors.summarizingLong(Write::sentNanos)));
     if (returned.values().stream()
         .anyMatch(sent -> sent.getMax() - sent.getMin() > UNNOTICED.toNanos())) {
-      broken.add("one-writer: another than the published primary went on taking writes");
+      broken.add("one-writer: a node other than the published primary kept accepting writes");
     }
   }
 
@@ -141,7 +141,7 @@ final class DrawnVerdict {
               .filter(it -> Math.abs(write.sentNanos() - it.nanos()) < UNDERWAY.toNanos())
               .toList();
       if (!then.isEmpty() && then.stream().allMatch(it -> isFenced(it, write.node()))) {
-        broken.add("fenced: %s was shown as fenced and took writes".formatted(write.node()));
+        broken.add("fenced: %s was shown as fenced but accepted writes".formatted(write.node()));
         return;
       }
     }
@@ -161,7 +161,7 @@ final class DrawnVerdict {
         well = shown.nanos();
       } else if (shown.nanos() - Math.max(well, lastWriteBefore(shown.nanos()))
           > UNNOTICED.toNanos()) {
-        broken.add("healthy: shown as healthy for 8 s in which nobody took a write");
+        broken.add("healthy: shown as healthy for 8 s in which no write succeeded");
         return;
       }
     }
@@ -182,7 +182,7 @@ final class DrawnVerdict {
             && only.node() == 0
             && (only.kind() == Kind.CRASH || only.kind() == Kind.STOP);
     if (lost && seen.ready() && outage().compareTo(OUTAGE) > 0) {
-      broken.add("ready: it had said that it would replace the primary; " + outageInWords());
+      broken.add("ready: a failover was predicted; " + outageInWords());
     }
   }
 
@@ -229,10 +229,10 @@ final class DrawnVerdict {
             .filter(it -> isOutside(it) || it.equals(drawn.names().getFirst()))
             .count();
     // One whose replay stands still confirms nothing, until whoever wanted it so lets it go on.
-    int heldUp = diagnosis().split("its replay", -1).length - 1;
+    int heldUp = diagnosis().split("its replay|WAL replay is paused", -1).length - 1;
     boolean enough = drawn.nodes().size() - 1 - out - heldUp >= drawn.needed();
     if (enough || !diagnosis().contains("commits")) {
-      broken.add("writable: all are back, and nobody takes writes");
+      broken.add("writable: all nodes are back, but none accepts writes");
     }
   }
 
@@ -241,7 +241,7 @@ final class DrawnVerdict {
   }
 
   private String outageInWords() {
-    return "nobody took writes for " + outage().toSeconds() + " s";
+    return "no node accepted writes for " + outage().toSeconds() + " s";
   }
 
   /** The longest time without an acknowledged write, from the first fault to everybody's return. */

@@ -67,7 +67,7 @@ class DrawnVerdictTest {
     assertThat(DrawnVerdict.of(crash, seen(List.of(), List.of(), both)))
         .singleElement()
         .asString()
-        .startsWith("one-writer: both took writes at once");
+        .startsWith("one-writer: two nodes accepted writes at once");
   }
 
   @Test
@@ -83,7 +83,8 @@ class DrawnVerdictTest {
 
     assertThat(DrawnVerdict.of(asynchronous, seen(List.of(), List.of(), briefly))).isEmpty();
     assertThat(DrawnVerdict.of(asynchronous, seen(List.of(), List.of(), forLong)))
-        .containsExactly("one-writer: another than the published primary went on taking writes");
+        .containsExactly(
+            "one-writer: a node other than the published primary kept accepting writes");
   }
 
   @Test
@@ -100,14 +101,13 @@ class DrawnVerdictTest {
             DrawnVerdict.of(restarted, seen(List.of(), List.of(), List.of(), writes, 16 * SECOND)))
         .singleElement()
         .asString()
-        .startsWith("one-writer: both took writes at once");
+        .startsWith("one-writer: two nodes accepted writes at once");
   }
 
   @Test
   void aPromisedFailoverThatTakesTooLongIsNoticed() {
     assertThat(DrawnVerdict.of(crash, seen(List.of(), List.of(), writes(39, 50))))
-        .containsExactly(
-            "ready: it had said that it would replace the primary; nobody took writes for 29 s");
+        .containsExactly("ready: a failover was predicted; no node accepted writes for 29 s");
   }
 
   @Test

@@ -57,8 +57,8 @@ final class ServersBench {
     List<Long> wrong = run(seeds, version, beside, directory);
     System.out.println(
         wrong.isEmpty()
-            ? "Every promise was kept by " + seeds.size() + " seeds."
-            : "Wrong: " + wrong + "; their servers' logs are in " + directory);
+            ? "All guarantees held for " + seeds.size() + " seeds."
+            : "Failed: " + wrong + "; their servers' logs are in " + directory);
     System.exit(wrong.isEmpty() ? 0 : 1);
   }
 
@@ -105,7 +105,7 @@ final class ServersBench {
       broken = DrawnVerdict.of(drawn, trial.run(templates, own));
     } catch (SQLException | IOException | RuntimeException failure) {
       failure.printStackTrace();
-      broken = List.of("it could not be tried: " + failure);
+      broken = List.of("the trial could not run: " + failure);
     } catch (InterruptedException over) {
       Thread.currentThread().interrupt();
       return false;

@@ -38,9 +38,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "Alerts")
 @ApplicationScoped
 public class AlertsResource {
-  /**
- * The number of resolved alerts to return.
- */
+  /** The number of resolved alerts to return. */
   private static final int ENDED = 50;
 
   @Inject private Alerts alerts;
@@ -49,10 +47,11 @@ public class AlertsResource {
   @Inject private Gate gate;
 
   /**
- * The alerts visible to the caller. Alerts without a cluster require access to all clusters.
- * @param open newest first
- * @param ended the most recently resolved
- */
+   * The alerts visible to the caller. Alerts without a cluster require access to all clusters.
+   *
+   * @param open newest first
+   * @param ended the most recently resolved
+   */
   public record AlertList(List<Alert> open, List<Alert> ended, List<Silence> silences) {
     public AlertList {
       open = List.copyOf(open);

@@ -38,9 +38,7 @@ public class ChannelsResource {
   @Inject private Channels channels;
   @Inject private Caller caller;
 
-  /**
- * An unpaginated list.
- */
+  /** An unpaginated list. */
   public record Items<T>(List<T> items) {
     public Items {
       items = List.copyOf(items);

@@ -28,19 +28,21 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class HandsOffResource {
   /**
- * Starts or ends the maintenance of a node.
- * @param on required
- * @param reason required
- * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
- */
+   * Starts or ends the maintenance of a node.
+   *
+   * @param on required
+   * @param reason required
+   * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+   */
   public record MaintenanceForm(
       @Nullable Boolean on, @Nullable String reason, @Nullable String until) {}
 
   /**
- * Pauses a cluster.
- * @param reason required
- * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
- */
+   * Pauses a cluster.
+   *
+   * @param reason required
+   * @param until an optional automatic end, such as 2026-11-24T12:00:00Z
+   */
   public record PauseForm(@Nullable String reason, @Nullable String until) {}
 
   @Inject private Edits edits;

@@ -62,9 +62,7 @@ public class InventoryResource {
     return Document.of(inventory, alerting ? alerting() : null);
   }
 
-  /**
- * Returns null while the control database is unavailable. Only the inventory is cached.
- */
+  /** Returns null while the control database is unavailable. Only the inventory is cached. */
   private @Nullable AlertingForm alerting() {
     try {
       AlertingForm all = caller.visible().everything() ? channels.export() : null;

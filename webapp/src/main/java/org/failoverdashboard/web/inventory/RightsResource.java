@@ -22,9 +22,7 @@ import org.failoverdashboard.regions.api.postgres.NodeRights;
 public class RightsResource {
   @Inject private NodeRights rights;
 
-  /**
- * The privileges that Failover Dashboard uses, and whether each is granted.
- */
+  /** The privileges that Failover Dashboard uses, and whether each is granted. */
   public record Rights(List<NodeRight> items) {
     public Rights {
       items = List.copyOf(items);

@@ -91,9 +91,7 @@ public class HaproxyAgent {
     }
   }
 
-  /**
- * Retries, because the address or port may become available after startup.
- */
+  /** Retries, because the address or port may become available after startup. */
   private void run() {
     boolean told = false;
     while (!stopped && listener == null) {
@@ -204,9 +202,7 @@ public class HaproxyAgent {
         });
   }
 
-  /**
- * Leaves routing unchanged until an operator resolves a disputed primary.
- */
+  /** Leaves routing unchanged until an operator resolves a disputed primary. */
   private static boolean isDisputed(NodeQuery asked) {
     NodeId claimant = asked.cluster().claimant();
     NodeId node = asked.node().id();
@@ -216,8 +212,11 @@ public class HaproxyAgent {
   }
 
   /**
- * Returns whether it is safe to report a node as down. An unhealthy primary keeps its clients until it is replaced. While no primary accepts writes, so does any node not known to be read-only, because the inventory or passwords may be outdated. A standby keeps its readers if only monitoring fails or its lag is unknown.
- */
+   * Returns whether it is safe to report a node as down. An unhealthy primary keeps its clients
+   * until it is replaced. While no primary accepts writes, so does any node not known to be
+   * read-only, because the inventory or passwords may be outdated. A standby keeps its readers if
+   * only monitoring fails or its lag is unknown.
+   */
   private static boolean isSure(NodeQuery asked) {
     NodeState state = asked.node().state();
     if (asked.question() == Question.PRIMARY) {

@@ -49,9 +49,7 @@ class ClusterMetrics {
 
   private final Map<String, Told> told = new ConcurrentHashMap<>();
 
-  /**
- * The regions that have a gauge.
- */
+  /** The regions that have a gauge. */
   private final Set<String> regions = ConcurrentHashMap.newKeySet();
 
   /** What the gauges of a cluster read: its newest view. */
@@ -177,9 +175,7 @@ class ClusterMetrics {
         name);
   }
 
-  /**
- * A node that is stopped for maintenance counts as neither up nor down.
- */
+  /** A node that is stopped for maintenance counts as neither up nor down. */
   private static boolean isSwitchedOff(NodeView node) {
     return node.state() == NodeState.MAINTENANCE && node.silent();
   }
@@ -245,9 +241,7 @@ class ClusterMetrics {
         Metadata.builder().withName(name).withDescription(help).build(), cluster, value, tags);
   }
 
-  /**
- * Readiness does not apply to a monitor-only cluster.
- */
+  /** Readiness does not apply to a monitor-only cluster. */
   static Double ready(Readiness readiness) {
     return readiness.watchedOnly() ? UNKNOWN : truth(readiness.ready());
   }

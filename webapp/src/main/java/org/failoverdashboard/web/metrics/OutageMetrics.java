@@ -38,9 +38,7 @@ class OutageMetrics {
     REPLACED,
     /** The old primary takes them again. */
     RETURNED,
-    /**
- * No node was promoted, and an operator must decide. Another outcome can follow.
- */
+    /** No node was promoted, and an operator must decide. Another outcome can follow. */
     REFUSED
   }
 
@@ -66,8 +64,9 @@ class OutageMetrics {
               }));
 
   /**
- * Registers all series at startup, because Prometheus sees no increase in a new series. Replayed earlier incidents are ignored.
- */
+   * Registers all series at startup, because Prometheus sees no increase in a new series. Replayed
+   * earlier incidents are ignored.
+   */
   void register(@Observes Startup starting) {
     started = time.now();
     for (Incident.Kind kind : Incident.Kind.values()) {

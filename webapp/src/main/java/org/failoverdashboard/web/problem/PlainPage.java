@@ -31,9 +31,11 @@ public final class PlainPage {
   }
 
   /**
- * Writes a page that navigates by meta refresh. A cross-site redirect would omit {@code SameSite=Strict} cookies or violate {@code form-action}.
- * @param text the label of the fallback link
- */
+   * Writes a page that navigates by meta refresh. A cross-site redirect would omit {@code
+   * SameSite=Strict} cookies or violate {@code form-action}.
+   *
+   * @param text the label of the fallback link
+   */
   public static void goOn(
       String target, String text, HttpServletRequest request, HttpServletResponse response)
       throws IOException {

@@ -12,9 +12,7 @@ import java.io.IOException;
 public class ProblemWriter {
   @Inject private ObjectMapper json;
 
-  /**
- * Sends an HTML page to browsers and a problem document to other clients.
- */
+  /** Sends an HTML page to browsers and a problem document to other clients. */
   public void tell(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     // Browsers ask for HTML where they show the answer, and for nothing special in scripts.

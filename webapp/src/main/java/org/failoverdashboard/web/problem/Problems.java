@@ -34,9 +34,7 @@ public final class Problems {
 
   private Problems() {}
 
-  /**
- * Returns the problem, or empty for an internal error.
- */
+  /** Returns the problem, or empty for an internal error. */
   public static Optional<Problem> of(Throwable failure) {
     String message = String.valueOf(failure.getMessage());
     return switch (failure) {
@@ -67,9 +65,7 @@ public final class Problems {
     };
   }
 
-  /**
- * Returns a problem if any cause shows that the control database is unavailable.
- */
+  /** Returns a problem if any cause shows that the control database is unavailable. */
   static Optional<Problem> away(Throwable failure) {
     @Nullable Throwable cause = failure;
     for (int depth = 0; cause != null && depth < DEEPEST; depth++) {
@@ -82,17 +78,13 @@ public final class Problems {
     return Optional.empty();
   }
 
-  /**
- * Returns the problem for a throttled request.
- */
+  /** Returns the problem for a throttled request. */
   public static Problem tooMany(String detail) {
     return Problem.of(
         "too-many-requests", 429, "Too many requests or failed sign-in attempts", detail);
   }
 
-  /**
- * Returns the problem for a completed request whose events are not durable.
- */
+  /** Returns the problem for a completed request whose events are not durable. */
   public static Problem notRecorded() {
     return Problem.of(
         "not-recorded",
@@ -162,9 +154,7 @@ public final class Problems {
         : "This request cannot be served. See /openapi/ui for the available operations.";
   }
 
-  /**
- * Distinguishes an unavailable control database from a statement error.
- */
+  /** Distinguishes an unavailable control database from a statement error. */
   public static boolean isDatabaseAway(Throwable failure) {
     @Nullable Throwable cause = failure;
     for (int depth = 0; cause != null && depth < DEEPEST; depth++) {

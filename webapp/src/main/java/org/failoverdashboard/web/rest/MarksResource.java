@@ -43,10 +43,11 @@ public class MarksResource {
       List<LateNode> late) {}
 
   /**
- * The start of a standby's current lag.
- * @param since the first minute above the limit
- * @param atLeast true if the lag may have begun before the oldest sample checked
- */
+   * The start of a standby's current lag.
+   *
+   * @param since the first minute above the limit
+   * @param atLeast true if the lag may have begun before the oldest sample checked
+   */
   public record LateNode(String node, Instant since, boolean atLeast) {}
 
   @Inject private Charts charts;

@@ -8,9 +8,7 @@ import org.failoverdashboard.history.api.events.Durability;
 /** Waits until the events of a request are stored or journaled. */
 @ApplicationScoped
 public class SafeRecords {
-  /**
- * Longer than the control database timeout, after which events go to the journal.
- */
+  /** Longer than the control database timeout, after which events go to the journal. */
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
   private Durability durability;
@@ -29,9 +27,7 @@ public class SafeRecords {
     return durability.lost();
   }
 
-  /**
- * Waits for the events recorded since {@link #before} and returns whether they are durable.
- */
+  /** Waits for the events recorded since {@link #before} and returns whether they are durable. */
   public boolean areSafe(long before) {
     try {
       return durability.safe(before, PATIENCE);

@@ -27,9 +27,9 @@ final class DailyWork {
   private final DataSource daily;
 
   /**
- * @param owner connects as the table owner
- * @param daily connects as the runtime role
- */
+   * @param owner connects as the table owner
+   * @param daily connects as the runtime role
+   */
   DailyWork(DataSource owner, DataSource daily) {
     this.owner = owner;
     this.daily = daily;

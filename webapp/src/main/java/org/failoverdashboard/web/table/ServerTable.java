@@ -158,9 +158,7 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
         Map.copyOf(lines));
   }
 
-  /**
- * Runs a change and reports its validation errors by source line instead of document path.
- */
+  /** Runs a change and reports its validation errors by source line instead of document path. */
   public <T> T changing(Supplier<T> change) {
     try {
       return change.get();

@@ -140,8 +140,9 @@ public final class InventoryYaml {
   }
 
   /**
- * Normalizes tabs and no-break spaces, which YAML does not accept as indentation (YAML 1.2, 5.5 and 6.1). They are replaced only at the start of a line and after a key, never inside a value.
- */
+   * Normalizes tabs and no-break spaces, which YAML does not accept as indentation (YAML 1.2, 5.5
+   * and 6.1). They are replaced only at the start of a line and after a key, never inside a value.
+   */
   private static final class Blanks {
     private static final char NO_BREAK = '\u00A0';
     private static final Pattern STRUCTURE =

@@ -38,7 +38,7 @@ class AuditFormatTest {
   }
 
   @Test
-  void everyFilterThatIsWrongIsSaid() {
+  void reportsEveryInvalidFilter() {
     AuditFilter filter = new AuditFilter("x".repeat(201), null, "yesterday", "1969-01-01", "!?");
 
     assertThatThrownBy(() -> filter.query(Visible.EVERYTHING))

@@ -82,7 +82,7 @@ class ProblemsTest {
           clusters: [{policy: [1]}]                    | clusters[0].policy        | must be an object with named fields
           regions: [{latitude: north}]                 | regions[0].latitude       | must be a number
           """)
-  void whatCannotBeReadIsSaidWithItsPathAndLine(String yaml, String field, String reason) {
+  void reportsParseErrorsWithPathAndLine(String yaml, String field, String reason) {
     Violation violation = of(unreadable(yaml)).errors().getFirst();
     assertThat(violation.field()).isEqualTo(field);
     assertThat(violation.reason()).startsWith("(line 1, column ").contains(reason);

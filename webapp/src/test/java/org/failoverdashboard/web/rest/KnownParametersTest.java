@@ -31,7 +31,7 @@ class KnownParametersTest {
     "dry_run, 1, must be true or false",
     "dry_run, '', must be true or false"
   })
-  void whatWouldBeCarriedOutByMistakeIsRefused(String name, String value, String said) {
+  void rejectsUnknownParametersAndInvalidBooleans(String name, String value, String said) {
     assertThat(KnownParameters.wrong(TAKE, Map.of(name, List.of(value))))
         .singleElement()
         .satisfies(wrong -> assertThat(wrong.reason()).contains(said));

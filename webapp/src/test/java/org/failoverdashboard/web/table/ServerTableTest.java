@@ -120,7 +120,7 @@ class ServerTableTest {
         "cluster,host           | ,             | There is no server below the headers",
         "cluster,host,latitude  | a,db1,north   | (line 2) must be degrees"
       })
-  void whatIsWrongIsNamedWithItsLine(String headers, String row, String said) {
+  void reportsErrorsWithLineNumbers(String headers, String row, String said) {
     assertThatThrownBy(() -> read(headers + "\n" + row))
         .isInstanceOf(InvalidInputException.class)
         .hasMessageContaining(said);
@@ -173,7 +173,7 @@ class ServerTableTest {
 
   /** Merged cells are saved as one value and empty cells, over clusters too. */
   @Test
-  void anEmptyCellBelowAnotherThanTheUsualIsRefusedForNewNodesAlone() {
+  void rejectsEmptyCellBelowNonDefaultValueOnlyForNewNodes() {
     ServerTable table =
         ServerTable.read(
             "cluster,host,port,database\na,x,6432,app\nb,y,,\nb,z,5432,postgres\nb,u,,");

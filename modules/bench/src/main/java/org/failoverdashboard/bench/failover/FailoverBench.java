@@ -26,7 +26,8 @@ import org.failoverdashboard.regions.api.policy.PolicyForm;
 import org.failoverdashboard.regions.api.postgres.Sql;
 
 /**
- * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure under write load and waits for the failover and the rejoin.
+ * Measures failovers for {@code ./failover bench failover}. Each run injects a primary failure
+ * under write load and waits for the failover and the rejoin.
  */
 public final class FailoverBench {
   static final String[] REGIONS = {"eu-central-1", "us-east-1", "ap-southeast-2"};

@@ -52,26 +52,28 @@ public final class StandaloneHistory {
   }
 
   /**
- * Verifies every stream up to the newest event at the start of the call.
- * @param until the last position to check; null for all
- * @throws SQLException if the database is unavailable or has no event store
- */
+   * Verifies every stream up to the newest event at the start of the call.
+   *
+   * @param until the last position to check; null for all
+   * @throws SQLException if the database is unavailable or has no event store
+   */
   public static ChainReport verify(DataSource control, @Nullable Long until) throws SQLException {
     return new ChainWalk(control).walk(until);
   }
 
   /**
- * Replays the inventory events and compares the result with the tables.
- * <p>The term and the primary can differ briefly during a failover, because their events are recorded after the change.
- * @throws SQLException if the database is unavailable or has no event store
- */
+   * Replays the inventory events and compares the result with the tables.
+   *
+   * <p>The term and the primary can differ briefly during a failover, because their events are
+   * recorded after the change.
+   *
+   * @throws SQLException if the database is unavailable or has no event store
+   */
   public static InventoryProof proveInventory(DataSource control) throws SQLException {
     return new InventoryReplay(control).compare();
   }
 
-  /**
- * Appends a batch in the same way as an instance's event writer.
- */
+  /** Appends a batch in the same way as an instance's event writer. */
   public void append(List<DomainEvent> events) throws SQLException {
     appender.append(events.stream().map(EventContent::of).toList());
   }
@@ -81,16 +83,12 @@ public final class StandaloneHistory {
     samples.append(batch);
   }
 
-  /**
- * Creates the missing partitions for a time range.
- */
+  /** Creates the missing partitions for a time range. */
   public void makePartitions(SampleLevel level, Instant from, Instant to) throws SQLException {
     partitions.make(level, from, to);
   }
 
-  /**
- * Runs the pending rollups and returns the number of buckets processed.
- */
+  /** Runs the pending rollups and returns the number of buckets processed. */
   public int rollUp() throws SQLException {
     return rollUp.all(Integer.MAX_VALUE);
   }
@@ -103,17 +101,13 @@ public final class StandaloneHistory {
     return audit;
   }
 
-  /**
- * Returns a report service that reads only stored events.
- */
+  /** Returns a report service that reads only stored events. */
   public IncidentReports reports(Inventory inventory) {
     return new StoredReports(
         reader, new RecentHistory(RecentHistory.Listener.NONE), charts, inventory, time);
   }
 
-  /**
- * Reads one page of a stream and returns its size.
- */
+  /** Reads one page of a stream and returns its size. */
   public int page(String stream, long before, int limit) throws SQLException {
     return reader.before(stream, before, limit).size();
   }

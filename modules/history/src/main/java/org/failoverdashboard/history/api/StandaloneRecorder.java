@@ -32,9 +32,10 @@ public final class StandaloneRecorder implements AutoCloseable {
   }
 
   /**
- * Starts the recorder, which first drains the journal.
- * @param control a migrated control database
- */
+   * Starts the recorder, which first drains the journal.
+   *
+   * @param control a migrated control database
+   */
   public static StandaloneRecorder start(DataSource control, Path journal, Time time) {
     EventReader reader = new EventReader(control);
     RecentHistory recent = new RecentHistory(RecentHistory.Listener.NONE);
@@ -50,7 +51,6 @@ public final class StandaloneRecorder implements AutoCloseable {
     return new StandaloneRecorder(new EventRecorder(recent, queue), writer);
   }
 
-  
   public void record(DomainEvent event) {
     recorder.record(event);
   }
@@ -63,9 +63,7 @@ public final class StandaloneRecorder implements AutoCloseable {
     return writer;
   }
 
-  /**
- * Waits until all pending events are stored or journaled, then stops.
- */
+  /** Waits until all pending events are stored or journaled, then stops. */
   @Override
   public void close() throws InterruptedException {
     writer.stop();

@@ -72,14 +72,10 @@ class HistoryBeans {
   @Resource(lookup = "jdbc/replica", shareable = false)
   private DataSource replica;
 
-  /**
- * Shared by playback and decision replay.
- */
+  /** Shared by playback and decision replay. */
   private final ReadPermits lookingBack = new ReadPermits(2, Duration.ofSeconds(5));
 
-  /**
- * Records an event after its transaction commits, or immediately if there is no transaction.
- */
+  /** Records an event after its transaction commits, or immediately if there is no transaction. */
   void happened(
       @Observes(during = TransactionPhase.AFTER_SUCCESS) DomainEvent event,
       EventRecorder recorder) {
@@ -90,9 +86,7 @@ class HistoryBeans {
     recorder.changed(changed);
   }
 
-  /**
- * Also used by alerting. Inject {@link ReplicaSource} to read from the replica.
- */
+  /** Also used by alerting. Inject {@link ReplicaSource} to read from the replica. */
   @Produces
   @Singleton
   DataSource control() {
@@ -260,9 +254,7 @@ class HistoryBeans {
     }
   }
 
-  /**
- * Publishes history changes as CDI events.
- */
+  /** Publishes history changes as CDI events. */
   private static final class CdiListener implements RecentHistory.Listener {
     private static final Logger LOG = System.getLogger(CdiListener.class.getName());
 
@@ -284,9 +276,7 @@ class HistoryBeans {
       guarded(() -> changed.fire(new IncidentChanged(incident)));
     }
 
-    /**
- * Keeps a failing listener from interrupting the event's producer, which may be a failover.
- */
+    /** Keeps a failing listener from interrupting the event's producer, which may be a failover. */
     private static void guarded(Runnable fire) {
       try {
         fire.run();

@@ -47,7 +47,7 @@ class ChainWalkIT extends StoredHistory {
   }
 
   @Test
-  void ofTwoChangedEventsTheOneRecordedFirstIsNamed() throws SQLException {
+  void reportsEarliestOfTwoModifiedEvents() throws SQLException {
     control.tamper(
         "update event set reason = 'All was well' where stream = 'system' and version = 2",
         "update event set payload = '{\"number\": 7}'"

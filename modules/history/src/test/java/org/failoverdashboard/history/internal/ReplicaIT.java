@@ -125,7 +125,7 @@ class ReplicaIT {
   }
 
   @Test
-  void oneThatIsTooOldIsBetterThanNothing() throws Exception {
+  void usesLaggingReplicaWhenPrimaryIsUnavailable() throws Exception {
     awaitReplica();
     control.kill();
     try {
@@ -144,7 +144,7 @@ class ReplicaIT {
   }
 
   @Test
-  void aServerThatIsNoStandbyIsNotBelieved() throws SQLException {
+  void ignoresReplicaThatIsNotAStandby() throws SQLException {
     source = new ReplicaSource(control.dataSource(), control.dataSource(), OLDEST, TIME);
     source.check();
 

@@ -11,9 +11,7 @@ import org.failoverdashboard.simulation.world.FinalState;
 import org.failoverdashboard.simulation.world.Machine;
 import org.failoverdashboard.simulation.world.World;
 
-/**
- * The temporary faults that a simulation run can inject.
- */
+/** The temporary faults that a simulation run can inject. */
 enum Fault {
   KILL((world, about) -> {
     world.fault(about.node(), "killed:", () -> world.server(about.node()).kill());

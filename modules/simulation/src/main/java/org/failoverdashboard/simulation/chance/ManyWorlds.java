@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.failoverdashboard.simulation.world.Tally;
 
-/**
- * Runs simulations for many seeds in parallel.
- */
+/** Runs simulations for many seeds in parallel. */
 public final class ManyWorlds {
   /** So many failing worlds are enough to look at. */
   private static final int ENOUGH = 5;

@@ -12,9 +12,7 @@ import org.failoverdashboard.simulation.postgres.SynchronousNames;
 import org.failoverdashboard.simulation.world.ClusterSpec;
 import org.failoverdashboard.simulation.world.WorldSpec;
 
-/**
- * Generates a random initial configuration for a simulation run.
- */
+/** Generates a random initial configuration for a simulation run. */
 final class RandomSpec {
   private static final List<String> NAMES =
       List.of("orders", "catalog", "billing", "stock", "users", "mail");

@@ -14,7 +14,8 @@ import org.failoverdashboard.simulation.world.World;
 import org.failoverdashboard.simulation.world.WorldSpec;
 
 /**
- * A simulation run whose configuration, faults and delays derive from a seed. After the faults are cleared, the clusters must reach a stable state.
+ * A simulation run whose configuration, faults and delays derive from a seed. After the faults are
+ * cleared, the clusters must reach a stable state.
  */
 public final class RandomWorld {
   private static final Duration QUIET = Duration.ofSeconds(4);

@@ -3,9 +3,7 @@ package org.failoverdashboard.simulation.kernel;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated thread that runs only when the scheduler selects it.
- */
+/** A simulated thread that runs only when the scheduler selects it. */
 public final class Fiber {
   /** What it does. */
   @FunctionalInterface

@@ -10,9 +10,7 @@ import java.util.function.BiConsumer;
 import org.failoverdashboard.regions.api.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated process with its own threads and clocks. It can be paused or killed.
- */
+/** A simulated process with its own threads and clocks. It can be paused or killed. */
 public final class Process {
   private final String name;
   private final Scheduler scheduler;

@@ -4,9 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A future result that one fiber of its process can wait for.
- */
+/** A future result that one fiber of its process can wait for. */
 public final class Promise<T> {
   private final Process process;
   private @Nullable T value;

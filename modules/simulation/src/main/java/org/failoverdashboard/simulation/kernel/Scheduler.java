@@ -7,7 +7,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A deterministic scheduler with virtual time. Only one thread runs at a time, so the same seed always produces the same run.
+ * A deterministic scheduler with virtual time. Only one thread runs at a time, so the same seed
+ * always produces the same run.
  */
 public final class Scheduler {
   private record Event(long at, long order, Runnable action) implements Comparable<Event> {

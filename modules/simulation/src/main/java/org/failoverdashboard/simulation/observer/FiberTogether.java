@@ -11,9 +11,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.kernel.Fiber;
 import org.failoverdashboard.simulation.kernel.Process;
 
-/**
- * Runs operations on several nodes in parallel, with one fiber each.
- */
+/** Runs operations on several nodes in parallel, with one fiber each. */
 final class FiberTogether implements Together {
   private final Process process;
 

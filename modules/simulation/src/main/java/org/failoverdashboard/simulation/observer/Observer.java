@@ -41,9 +41,7 @@ import org.failoverdashboard.simulation.records.RecordsFailure;
 import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Tables;
 
-/**
- * A simulated Failover Dashboard instance that runs the production supervision code.
- */
+/** A simulated Failover Dashboard instance that runs the production supervision code. */
 public final class Observer {
   private static final Duration LEAD_EVERY = Duration.ofMillis(1_500);
   private static final Duration RECORDS_EVERY = Duration.ofSeconds(1);

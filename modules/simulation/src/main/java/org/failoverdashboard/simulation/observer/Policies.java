@@ -4,9 +4,7 @@ import java.time.Duration;
 import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.policy.PolicyField;
 
-/**
- * Creates policies with shortened timings for simulations.
- */
+/** Creates policies with shortened timings for simulations. */
 public final class Policies {
   private Policies() {}
 

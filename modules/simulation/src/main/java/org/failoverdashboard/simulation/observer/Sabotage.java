@@ -10,9 +10,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.regions.api.inventory.Promotion;
 
-/**
- * Disables one safety mechanism, to verify that the simulation detects the resulting violation.
- */
+/** Disables one safety mechanism, to verify that the simulation detects the resulting violation. */
 public enum Sabotage {
   NONE,
   /** A primary that only observers have lost is called dead. */

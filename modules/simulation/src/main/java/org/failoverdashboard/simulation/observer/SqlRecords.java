@@ -36,9 +36,7 @@ import org.failoverdashboard.simulation.records.RecordsServer;
 import org.failoverdashboard.simulation.records.Statements;
 import org.failoverdashboard.simulation.records.Tables;
 
-/**
- * Implements an instance's failover repository on the simulated control database.
- */
+/** Implements an instance's failover repository on the simulated control database. */
 final class SqlRecords implements Records, Electors {
   /** Takes over into memory who is the primary in which term. */
   @FunctionalInterface

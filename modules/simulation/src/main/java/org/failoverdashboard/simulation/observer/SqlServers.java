@@ -16,7 +16,8 @@ import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 
 /**
- * Implements node operations on simulated servers, mirroring the production SQL statement by statement.
+ * Implements node operations on simulated servers, mirroring the production SQL statement by
+ * statement.
  */
 final class SqlServers implements Servers {
   private static final Duration ANSWER = Duration.ofSeconds(2);

@@ -11,9 +11,7 @@ import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Changes {@code wal_receiver_timeout} on simulated standbys.
- */
+/** Changes {@code wal_receiver_timeout} on simulated standbys. */
 record SqlStandbys(Process process, Connections connections, Watches watches)
     implements ReceiverTimeouts.Standbys {
   private static final Duration ANSWER = Duration.ofSeconds(1);

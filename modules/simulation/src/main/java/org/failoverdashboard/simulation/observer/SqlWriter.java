@@ -11,9 +11,7 @@ import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.postgres.ServerSession;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs write probes on a simulated primary over a persistent connection.
- */
+/** Runs write probes on a simulated primary over a persistent connection. */
 final class SqlWriter implements WriteProbe.Connection {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 

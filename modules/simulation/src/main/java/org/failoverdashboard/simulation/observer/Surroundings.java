@@ -15,6 +15,7 @@ import org.failoverdashboard.simulation.records.Statements;
 
 /**
  * The environment of a simulated instance.
+ *
  * @param servers all servers by name
  * @param places the region of each instance that declares one
  * @param rejoining turns a former primary into a standby

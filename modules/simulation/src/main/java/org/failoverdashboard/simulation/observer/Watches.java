@@ -33,9 +33,7 @@ import org.failoverdashboard.simulation.kernel.Process;
 import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/**
- * Holds the cluster monitors of one simulated instance.
- */
+/** Holds the cluster monitors of one simulated instance. */
 final class Watches implements ClusterWatches, Announcer {
   private static final Duration ANSWER = Duration.ofSeconds(1);
 

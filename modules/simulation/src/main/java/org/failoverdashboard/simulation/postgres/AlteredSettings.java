@@ -2,9 +2,7 @@ package org.failoverdashboard.simulation.postgres;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The {@code ALTER SYSTEM} settings of a simulated server, which survive a crash.
- */
+/** The {@code ALTER SYSTEM} settings of a simulated server, which survive a crash. */
 public final class AlteredSettings {
   private String upstream = "";
   private boolean readOnly;

@@ -1,8 +1,6 @@
 package org.failoverdashboard.simulation.postgres;
 
-/**
- * A simulated replication connection, valid until either server restarts.
- */
+/** A simulated replication connection, valid until either server restarts. */
 final class Connection {
   private final Server from;
   private final int fromLife;

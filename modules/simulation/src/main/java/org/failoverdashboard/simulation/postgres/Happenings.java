@@ -1,8 +1,6 @@
 package org.failoverdashboard.simulation.postgres;
 
-/**
- * Receives events from simulated servers for invariant checking.
- */
+/** Receives events from simulated servers for invariant checking. */
 public interface Happenings {
   Row newRow(Server server, String what);
 

@@ -2,9 +2,7 @@ package org.failoverdashboard.simulation.postgres;
 
 import org.failoverdashboard.monitoring.domain.NodeException;
 
-/**
- * A simulated server's response to a query.
- */
+/** A simulated server's response to a query. */
 sealed interface Reply<T> {
   record Result<T>(T value) implements Reply<T> {}
 

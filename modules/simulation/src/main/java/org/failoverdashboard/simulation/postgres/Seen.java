@@ -7,9 +7,7 @@ import java.util.function.Function;
 import org.failoverdashboard.monitoring.api.observations.ServerState;
 import org.failoverdashboard.regions.api.postgres.Lsn;
 
-/**
- * The result of a probe query on a simulated server.
- */
+/** The result of a probe query on a simulated server. */
 final class Seen {
   private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -13,9 +13,7 @@ import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated PostgreSQL server with persistent and volatile state.
- */
+/** A simulated PostgreSQL server with persistent and volatile state. */
 public final class Server {
   /** Whether anything runs there. */
   public enum Life {

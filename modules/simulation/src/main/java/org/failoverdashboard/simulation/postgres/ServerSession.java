@@ -14,7 +14,8 @@ import org.failoverdashboard.simulation.net.HostNetwork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client session on a simulated server. A statement is executed on arrival, even if the client has stopped waiting.
+ * A client session on a simulated server. A statement is executed on arrival, even if the client
+ * has stopped waiting.
  */
 public final class ServerSession implements NodeMonitor.Session {
   /** A statement that is answered at once. */

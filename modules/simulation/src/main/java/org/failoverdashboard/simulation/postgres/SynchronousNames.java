@@ -7,7 +7,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Models {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2) independently of the production parser.
+ * Models {@code synchronous_standby_names} (PostgreSQL manual, 19.6.2) independently of the
+ * production parser.
+ *
  * @param count the number of standbys that a commit waits for
  * @param any true for ANY, false for FIRST
  * @param names in priority order

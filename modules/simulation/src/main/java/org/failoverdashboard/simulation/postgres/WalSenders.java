@@ -10,9 +10,7 @@ import org.failoverdashboard.monitoring.api.observations.ServerState.Sender;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
-/**
- * The WAL senders of a simulated server. A reconnecting standby can briefly have two.
- */
+/** The WAL senders of a simulated server. A reconnecting standby can briefly have two. */
 public final class WalSenders {
   /** PostgreSQL's own default (manual, 19.6.1 wal_sender_timeout). */
   private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(60);

@@ -1,7 +1,8 @@
 package org.failoverdashboard.simulation.records;
 
 /**
- * Thrown when a simulated control database request fails or times out. The request may still have taken effect.
+ * Thrown when a simulated control database request fails or times out. The request may still have
+ * taken effect.
  */
 public final class RecordsFailure extends Exception {
   private static final long serialVersionUID = 1;

@@ -8,9 +8,7 @@ import org.failoverdashboard.simulation.kernel.Promise;
 import org.failoverdashboard.simulation.kernel.Scheduler;
 import org.failoverdashboard.simulation.net.HostNetwork;
 
-/**
- * The simulated control database server. Each request is one transaction, executed on arrival.
- */
+/** The simulated control database server. Each request is one transaction, executed on arrival. */
 public final class RecordsServer {
   public static final String HOST = "control";
 

@@ -27,7 +27,8 @@ import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Models the production SQL statements on the control database. Each checks the lease and is atomic.
+ * Models the production SQL statements on the control database. Each checks the lease and is
+ * atomic.
  */
 public final class Statements {
   private final Books books;

@@ -21,9 +21,7 @@ import org.failoverdashboard.regions.api.inventory.ClusterId;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The contents of the simulated control database.
- */
+/** The contents of the simulated control database. */
 public final class Tables {
   /** A vote older than this no longer counts. */
   private static final Duration FRESH = Duration.ofSeconds(2);

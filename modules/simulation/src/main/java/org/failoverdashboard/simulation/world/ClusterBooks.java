@@ -15,9 +15,7 @@ import org.failoverdashboard.simulation.postgres.Row;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks the safety invariants of one cluster at every event that could violate them.
- */
+/** Checks the safety invariants of one cluster at every event that could violate them. */
 final class ClusterBooks {
   /** A commit that a client may rely on. */
   private record Acknowledged(Row row, int index, String by) {

@@ -14,7 +14,8 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.simulation.postgres.SynchronousNames;
 
 /**
- * The initial configuration of a simulated cluster. The first node is the primary, and all others stream from it.
+ * The initial configuration of a simulated cluster. The first node is the primary, and all others
+ * stream from it.
  */
 public record ClusterSpec(Cluster cluster, SynchronousNames synchronous) {
 

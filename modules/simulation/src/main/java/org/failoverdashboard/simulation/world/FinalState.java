@@ -3,9 +3,7 @@ package org.failoverdashboard.simulation.world;
 import java.util.List;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/**
- * Checks the state of a simulation run after all faults have been cleared.
- */
+/** Checks the state of a simulation run after all faults have been cleared. */
 public enum FinalState {
   /** The published primary takes writes, and every standby streams from it. */
   HEALTHY,

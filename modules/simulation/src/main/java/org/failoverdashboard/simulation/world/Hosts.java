@@ -7,9 +7,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/**
- * Simulates the rejoin command, which rebuilds a former primary from a base backup.
- */
+/** Simulates the rejoin command, which rebuilds a former primary from a base backup. */
 final class Hosts implements RejoinAction {
   private static final Duration TAKES = Duration.ofSeconds(2);
 

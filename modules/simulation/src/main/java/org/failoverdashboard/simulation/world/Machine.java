@@ -8,9 +8,7 @@ import org.failoverdashboard.simulation.observer.Observer;
 import org.failoverdashboard.simulation.observer.Surroundings;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The host of a simulated instance, on which it can crash and restart.
- */
+/** The host of a simulated instance, on which it can crash and restart. */
 public final class Machine {
   private final String host;
   private final Scheduler scheduler;

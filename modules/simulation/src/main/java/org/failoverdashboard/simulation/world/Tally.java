@@ -4,9 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 
-/**
- * Counts events in one or more simulation runs.
- */
+/** Counts events in one or more simulation runs. */
 public final class Tally {
   private long worlds;
   private long events;

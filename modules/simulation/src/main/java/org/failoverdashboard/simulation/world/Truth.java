@@ -6,9 +6,7 @@ import org.failoverdashboard.regions.api.inventory.Cluster;
 import org.failoverdashboard.regions.api.inventory.NodeId;
 import org.failoverdashboard.simulation.postgres.Server;
 
-/**
- * The actual state of a simulated cluster, regardless of what instances observe.
- */
+/** The actual state of a simulated cluster, regardless of what instances observe. */
 final class Truth implements ClusterBooks.Ground {
   /** Longer than any observation or lease may be old when it is acted on. */
   private static final Duration LONG = Duration.ofSeconds(8);

@@ -1,8 +1,6 @@
 package org.failoverdashboard.simulation.world;
 
-/**
- * Signals that a simulation run violated an invariant.
- */
+/** Signals that a simulation run violated an invariant. */
 public final class Violation extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -8,9 +8,7 @@ import org.failoverdashboard.regions.api.inventory.Node;
 import org.failoverdashboard.simulation.postgres.Server;
 import org.failoverdashboard.simulation.records.RecordsServer;
 
-/**
- * Checks the invariants that depend on elapsed time rather than on one event.
- */
+/** Checks the invariants that depend on elapsed time rather than on one event. */
 final class Watchman {
   /** How long an old primary may take writes that the leader could reach and fence. */
   private static final Duration UNFENCED = Duration.ofSeconds(20);

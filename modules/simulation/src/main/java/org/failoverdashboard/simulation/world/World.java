@@ -34,9 +34,7 @@ import org.failoverdashboard.simulation.records.Statements;
 import org.failoverdashboard.simulation.records.Tables;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One deterministic simulation run of servers, clients, instances and networks in virtual time.
- */
+/** One deterministic simulation run of servers, clients, instances and networks in virtual time. */
 public final class World
     implements Happenings, Statements.Books, Surroundings.Effects, AutoCloseable {
   private static final Duration SERVER_TICK = Duration.ofMillis(100);

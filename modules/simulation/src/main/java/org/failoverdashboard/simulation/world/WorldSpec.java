@@ -5,6 +5,7 @@ import java.util.List;
 
 /**
  * The initial configuration of a simulation run.
+ *
  * @param observers the number of instances
  * @param delay the one-way network delay
  * @param jitter the maximum additional delay

@@ -6,7 +6,8 @@ import org.failoverdashboard.simulation.net.HostNetwork;
 import org.failoverdashboard.simulation.postgres.Server;
 
 /**
- * A simulated client that writes continuously to the presumed primary. It treats timeouts and cancelled commit waits as failures.
+ * A simulated client that writes continuously to the presumed primary. It treats timeouts and
+ * cancelled commit waits as failures.
  */
 final class Writer {
   private static final long PATIENCE = 2_000_000_000L;

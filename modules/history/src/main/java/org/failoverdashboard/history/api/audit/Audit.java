@@ -9,20 +9,19 @@ import org.jspecify.annotations.Nullable;
  * HistoryUnavailableException} if the control database is unavailable.
  */
 public interface Audit {
-  
+
   interface Taker<X extends Exception> {
     void take(RecordedEvent event) throws X;
   }
 
   /**
- * Returns one page of matches.
- * @param before the cursor; null for the first page
- * @param limit 1 to 1000
- */
+   * Returns one page of matches.
+   *
+   * @param before the cursor; null for the first page
+   * @param limit 1 to 1000
+   */
   List<RecordedEvent> page(AuditQuery query, @Nullable AuditCursor before, int limit);
 
-  /**
- * Streams all matches, holding a thousand events at a time.
- */
+  /** Streams all matches, holding a thousand events at a time. */
   <X extends Exception> void each(AuditQuery query, Taker<X> taker) throws X;
 }

@@ -16,9 +16,10 @@ public record AuditCursor(Instant at, long position) {
   }
 
   /**
- * Parses the output of {@link #toString}.
- * @throws IllegalArgumentException if the text is malformed
- */
+   * Parses the output of {@link #toString}.
+   *
+   * @throws IllegalArgumentException if the text is malformed
+   */
   public static AuditCursor parse(String text) {
     int dash = text.indexOf('-');
     if (dash < 1 || !text.matches("\\d{1,17}-\\d{1,18}")) {

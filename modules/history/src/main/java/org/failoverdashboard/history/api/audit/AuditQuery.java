@@ -30,9 +30,7 @@ public record AuditQuery(
     words = List.copyOf(words);
   }
 
-  /**
- * Creates a query over all clusters.
- */
+  /** Creates a query over all clusters. */
   public AuditQuery(
       @Nullable String actor,
       @Nullable String object,
@@ -47,9 +45,7 @@ public record AuditQuery(
     return new AuditQuery(actor, object, from, to, Set.copyOf(only), words);
   }
 
-  /**
- * Splits search text into lower-case alphanumeric words.
- */
+  /** Splits search text into lower-case alphanumeric words. */
   public static List<String> words(String text) {
     return Stream.of(text.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+", -1))
         .filter(word -> !word.isEmpty())

@@ -23,10 +23,11 @@ public record Chart(
     List<Point> points) {
 
   /**
- * The aggregated metrics of one interval. A metric is null if it was unknown throughout.
- * @param at the start of the interval
- * @param availability the fraction of samples in which the node was usable
- */
+   * The aggregated metrics of one interval. A metric is null if it was unknown throughout.
+   *
+   * @param at the start of the interval
+   * @param availability the fraction of samples in which the node was usable
+   */
   public record Point(
       Instant at,
       long samples,
@@ -37,9 +38,10 @@ public record Chart(
       @Nullable Band walRate) {}
 
   /**
- * Statistics of one metric in an interval. Minimum and maximum are exact.
- * @param p95 exact for raw samples; otherwise the highest p95 of the rollups in the interval
- */
+   * Statistics of one metric in an interval. Minimum and maximum are exact.
+   *
+   * @param p95 exact for raw samples; otherwise the highest p95 of the rollups in the interval
+   */
   public record Band(double min, double mean, double max, double p95) {}
 
   public Chart {

@@ -15,43 +15,51 @@ public interface Charts {
   int MAX_MARKS = 100;
 
   /**
- * Returns the chart of a node.
- * @param observer the sampling instance; null prefers this instance
- * @param from before {@code to}
- * @param points the maximum, 1 to {@link #MAX_POINTS}
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns the chart of a node.
+   *
+   * @param observer the sampling instance; null prefers this instance
+   * @param from before {@code to}
+   * @param points the maximum, 1 to {@link #MAX_POINTS}
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   Chart chart(NodeId node, @Nullable String observer, Instant from, Instant to, int points);
 
   /**
- * A node's normal latency at one hour of the day: the median of the p95 values of seven days.
- * @param latency of this instance's probes
- * @param commit of write probes; null with fewer than three days of data
- */
+   * A node's normal latency at one hour of the day: the median of the p95 values of seven days.
+   *
+   * @param latency of this instance's probes
+   * @param commit of write probes; null with fewer than three days of data
+   */
   record Usual(Duration latency, @Nullable Duration commit) {}
 
   /**
- * Returns the baselines for the current hour, for nodes sampled on at least three of the last seven days.
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns the baselines for the current hour, for nodes sampled on at least three of the last
+   * seven days.
+   *
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   Map<NodeId, Usual> usual(Instant now);
 
   /**
- * Returns when a node's lag began to exceed the limit; empty if it is within the limit or has no recent samples.
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns when a node's lag began to exceed the limit; empty if it is within the limit or has no
+   * recent samples.
+   *
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   Optional<Late> late(NodeId node, Duration limit);
 
   /**
- * Returns the latest {@link #MAX_MARKS} annotations in the range, oldest first.
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns the latest {@link #MAX_MARKS} annotations in the range, oldest first.
+   *
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   List<Mark> marks(String cluster, Instant from, Instant to);
 
   /**
- * The start of a standby's current lag.
- * @param since the first minute above the limit
- * @param atLeast true if the lag may have begun before the oldest sample checked
- */
+   * The start of a standby's current lag.
+   *
+   * @param since the first minute above the limit
+   * @param atLeast true if the lag may have begun before the oldest sample checked
+   */
   record Late(Instant since, boolean atLeast) {}
 }

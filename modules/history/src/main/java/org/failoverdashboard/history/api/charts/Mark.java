@@ -10,15 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param incident the related incident, if any
  */
 public record Mark(Instant at, Kind kind, String text, @Nullable UUID incident) {
-  /**
- * The type of the annotated event.
- */
+  /** The type of the annotated event. */
   public enum Kind {
     FAILOVER,
     SWITCHOVER,
-    /**
- * An incident in which the primary was not replaced.
- */
+    /** An incident in which the primary was not replaced. */
     TROUBLE,
     PAUSE,
     MAINTENANCE,

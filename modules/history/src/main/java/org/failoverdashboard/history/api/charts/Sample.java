@@ -25,9 +25,7 @@ public record Sample(
     @Nullable Double latencyMs,
     @Nullable Double walRate,
     @Nullable Double commitMs) {
-  /**
- * Creates a sample without commit latency.
- */
+  /** Creates a sample without commit latency. */
   public Sample(
       NodeId node,
       Instant at,

@@ -23,10 +23,11 @@ public record ChainReport(
     @Nullable Broken first) {
 
   /**
- * An event that was modified or that follows a gap.
- * @param event null if a retention anchor is invalid
- * @param reason describes the mismatch
- */
+   * An event that was modified or that follows a gap.
+   *
+   * @param event null if a retention anchor is invalid
+   * @param reason describes the mismatch
+   */
   public record Broken(
       long position, String stream, long version, @Nullable UUID event, String reason) {}
 

@@ -7,16 +7,15 @@ import java.time.Duration;
  * check this before they confirm a change.
  */
 public interface Durability {
-  /**
- * Returns the number of events dropped since startup.
- */
+  /** Returns the number of events dropped since startup. */
   long lost();
 
   /**
- * Waits until all events fired so far are durable.
- * @param lostBefore the value of {@link #lost} before they were fired
- * @param patience the longest wait without progress
- * @return false if an event is only in memory or may have been dropped
- */
+   * Waits until all events fired so far are durable.
+   *
+   * @param lostBefore the value of {@link #lost} before they were fired
+   * @param patience the longest wait without progress
+   * @return false if an event is only in memory or may have been dropped
+   */
   boolean safe(long lostBefore, Duration patience) throws InterruptedException;
 }

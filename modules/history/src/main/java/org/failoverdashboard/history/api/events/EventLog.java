@@ -11,28 +11,26 @@ public interface EventLog {
   int MAX_PAGE = 500;
 
   /**
- * Returns a page of events, newest first.
- * @param stream null for all streams
- * @param before an exclusive position; null for the first page
- * @param limit 1 to {@link #MAX_PAGE}
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns a page of events, newest first.
+   *
+   * @param stream null for all streams
+   * @param before an exclusive position; null for the first page
+   * @param limit 1 to {@link #MAX_PAGE}
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   List<RecordedEvent> page(@Nullable String stream, @Nullable Long before, int limit);
 
-  /**
- * Like {@link #page}, for several streams.
- */
+  /** Like {@link #page}, for several streams. */
   List<RecordedEvent> pageOf(Set<String> streams, @Nullable Long before, int limit);
 
   /**
- * Like {@link #page}, for the events of one request, operation or incident.
- * @param streams null for all streams
- */
+   * Like {@link #page}, for the events of one request, operation or incident.
+   *
+   * @param streams null for all streams
+   */
   List<RecordedEvent> following(
       UUID correlation, @Nullable Set<String> streams, @Nullable Long before, int limit);
 
-  /**
- * Returns the latest events from memory, newest first, including those not yet stored.
- */
+  /** Returns the latest events from memory, newest first, including those not yet stored. */
   List<RecordedEvent> recent(int limit);
 }

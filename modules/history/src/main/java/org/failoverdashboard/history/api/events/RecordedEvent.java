@@ -10,9 +10,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * @param version the position in its stream, from 1; {@link #WAITING} until stored
  */
 public record RecordedEvent(long position, long version, DomainEvent event) {
-  /**
- * The position and version of an event that is not yet stored.
- */
+  /** The position and version of an event that is not yet stored. */
   public static final long WAITING = 0;
 
   public static RecordedEvent waiting(DomainEvent event) {

@@ -8,19 +8,19 @@ import org.failoverdashboard.history.api.HistoryUnavailableException;
  * control database, so any instance can resume delivery after a restart.
  */
 public interface Subscriptions {
-  
+
   interface Subscriber {
-    /**
- * Handles an event. Returning false pauses delivery and retries this event later.
- */
+    /** Handles an event. Returning false pauses delivery and retries this event later. */
     boolean take(RecordedEvent event);
   }
 
   /**
- * Delivers new events in store order. A crash can cause duplicates. Events from before the first call are skipped.
- * @param name shared by all instances, of which one delivers at a time
- * @return the number of accepted events
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Delivers new events in store order. A crash can cause duplicates. Events from before the first
+   * call are skipped.
+   *
+   * @param name shared by all instances, of which one delivers at a time
+   * @return the number of accepted events
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   int deliver(String name, Set<String> types, Subscriber subscriber);
 }

@@ -43,9 +43,7 @@ public record Incident(
     @Nullable Holder holder,
     @Nullable String region) {
 
-  /**
- * Creates an incident without the optional details.
- */
+  /** Creates an incident without the optional details. */
   public Incident(
       UUID id,
       String cluster,
@@ -76,25 +74,17 @@ public record Incident(
         null);
   }
 
-  /**
- * The user who acknowledged the incident.
- */
+  /** The user who acknowledged the incident. */
   public record Holder(Actor by, Instant since) {}
 
   public enum Kind {
     /** The primary was lost. */
     FAILOVER,
-    /**
- * The primary responded, but writes stalled.
- */
+    /** The primary responded, but writes stalled. */
     STALL,
-    /**
- * A user requested a change of primary.
- */
+    /** A user requested a change of primary. */
     SWITCHOVER,
-    /**
- * A deliberate failover test.
- */
+    /** A deliberate failover test. */
     DRILL
   }
 
@@ -106,18 +96,17 @@ public record Incident(
     RECOVERED,
     /** Waits for an operator. */
     BLOCKED,
-    /**
- * A switchover was rolled back, and the primary accepts writes again.
- */
+    /** A switchover was rolled back, and the primary accepts writes again. */
     RESTORED,
     /** Its cluster was deleted before it ended. */
     CLOSED
   }
 
   /**
- * A phase that was reached.
- * @param elapsedMs since the incident began, by a monotonic clock
- */
+   * A phase that was reached.
+   *
+   * @param elapsedMs since the incident began, by a monotonic clock
+   */
   public record Phase(IncidentPhase phase, Instant at, double elapsedMs, String reason) {}
 
   public Incident {

@@ -20,21 +20,24 @@ public interface IncidentNotes {
   UUID note(UUID incident, @Nullable String text, Actor by);
 
   /**
- * Assigns the incident to the actor, replacing any previous assignee.
- * @throws InvalidInputException if the incident has ended
- */
+   * Assigns the incident to the actor, replacing any previous assignee.
+   *
+   * @throws InvalidInputException if the incident has ended
+   */
   void take(UUID incident, Actor by);
 
   /**
- * Adds a follow-up task and returns its ID.
- * @throws InvalidInputException listing all invalid fields
- */
+   * Adds a follow-up task and returns its ID.
+   *
+   * @throws InvalidInputException listing all invalid fields
+   */
   UUID followUp(UUID incident, FollowUpForm form, Actor by);
 
   /**
- * Completes a follow-up.
- * @param how what was done
- * @throws InvalidInputException if the follow-up is not open or the text is missing
- */
+   * Completes a follow-up.
+   *
+   * @param how what was done
+   * @throws InvalidInputException if the follow-up is not open or the text is missing
+   */
   void done(UUID incident, UUID followUp, @Nullable String how, Actor by);
 }

@@ -34,13 +34,14 @@ public record IncidentReport(
     List<NodeLag> lag) {
 
   /**
- * A recorded rule decision.
- * @param votes each with {@code observer} and {@code diagnosis}
- * @param vetoes each with {@code guard}, {@code reason} and {@code override}
- * @param lifted guards that an operator overrode
- * @param candidates each with {@code node}, {@code position} and {@code eligible}
- * @param loss the possible data loss; null if no promotion was planned
- */
+   * A recorded rule decision.
+   *
+   * @param votes each with {@code observer} and {@code diagnosis}
+   * @param vetoes each with {@code guard}, {@code reason} and {@code override}
+   * @param lifted guards that an operator overrode
+   * @param candidates each with {@code node}, {@code position} and {@code eligible}
+   * @param loss the possible data loss; null if no promotion was planned
+   */
   public record Ruling(
       UUID event,
       Instant at,
@@ -68,20 +69,17 @@ public record IncidentReport(
       Actor by,
       @Nullable String failure) {}
 
-  /**
- * An action by a user or an API key.
- */
+  /** An action by a user or an API key. */
   public record Deed(Instant at, Actor by, String type, String reason) {}
 
-  /**
- * A user's note on the incident.
- */
+  /** A user's note on the incident. */
   public record Note(UUID id, Instant at, Actor by, String text) {}
 
   /**
- * A follow-up task.
- * @param done null while it is open
- */
+   * A follow-up task.
+   *
+   * @param done null while it is open
+   */
   public record FollowUp(
       UUID id,
       Instant at,
@@ -94,9 +92,7 @@ public record IncidentReport(
   /** How a follow-up ended. */
   public record Done(Instant at, Actor by, String how) {}
 
-  /**
- * The metrics of one node during the incident.
- */
+  /** The metrics of one node during the incident. */
   public record NodeLag(String node, String region, Chart chart) {}
 
   public IncidentReport {

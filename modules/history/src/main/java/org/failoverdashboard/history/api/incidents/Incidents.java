@@ -10,14 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries incidents, newest first. */
 public interface Incidents {
-  /**
- * Returns the open incidents from memory.
- */
+  /** Returns the open incidents from memory. */
   List<Incident> running();
 
-  /**
- * Returns the latest open or ended incidents from memory.
- */
+  /** Returns the latest open or ended incidents from memory. */
   List<Incident> recent(int limit);
 
   /**

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 public interface ReportSource {
 
   /**
- * The current read source.
- * @param behind the replica's lag; null for the primary or if unknown
- * @param why the reason for using the primary or a lagging replica; otherwise empty
- */
+   * The current read source.
+   *
+   * @param behind the replica's lag; null for the primary or if unknown
+   * @param why the reason for using the primary or a lagging replica; otherwise empty
+   */
   record Place(boolean replica, @Nullable Duration behind, String why) {}
 
   /** Empty where no replica is configured. */

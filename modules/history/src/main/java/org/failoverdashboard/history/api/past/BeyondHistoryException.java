@@ -14,7 +14,6 @@ public class BeyondHistoryException extends RuntimeException {
     this.reason = reason;
   }
 
-  
   public String reason() {
     return reason;
   }

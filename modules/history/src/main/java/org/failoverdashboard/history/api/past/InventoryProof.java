@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
 public record InventoryProof(String told, String stored, @Nullable Difference first) {
 
   /**
- * A value that differs between the events and the tables.
- * @param path such as {@code cluster:orders/paused}
- * @param told the replayed value, if any
- * @param stored the stored value, if any
- */
+   * A value that differs between the events and the tables.
+   *
+   * @param path such as {@code cluster:orders/paused}
+   * @param told the replayed value, if any
+   * @param stored the stored value, if any
+   */
   public record Difference(String path, @Nullable String told, @Nullable String stored) {}
 
   public boolean holds() {

@@ -11,10 +11,11 @@ public interface Past {
   Duration LONGEST_PLAYBACK = Duration.ofDays(1);
 
   /**
- * Returns the fleet at a past time, preferring this instance's views.
- * @throws BeyondHistoryException if the time is outside the stored history
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns the fleet at a past time, preferring this instance's views.
+   *
+   * @throws BeyondHistoryException if the time is outside the stored history
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   PastFleet fleet(Instant at);
 
   /**
@@ -26,10 +27,11 @@ public interface Past {
   Optional<PastCluster> cluster(String name, Instant at);
 
   /**
- * Returns the changes of a cluster in a range; empty if it was never monitored.
- * @param from at most {@link #LONGEST_PLAYBACK} before {@code to}
- * @throws BeyondHistoryException if the range is outside the stored history
- * @throws HistoryUnavailableException if the control database is unavailable
- */
+   * Returns the changes of a cluster in a range; empty if it was never monitored.
+   *
+   * @param from at most {@link #LONGEST_PLAYBACK} before {@code to}
+   * @throws BeyondHistoryException if the range is outside the stored history
+   * @throws HistoryUnavailableException if the control database is unavailable
+   */
   Optional<Playback> playback(String name, Instant from, Instant to);
 }

@@ -26,9 +26,7 @@ public record PastNode(
     Instant since,
     @Nullable Numbers numbers) {
 
-  /**
- * A node's metrics from a sample, or the means from a rollup. Unknown values are null.
- */
+  /** A node's metrics from a sample, or the means from a rollup. Unknown values are null. */
   public record Numbers(
       Instant at, @Nullable Long lagBytes, @Nullable Double lagMs, @Nullable Double roundTripMs) {}
 

@@ -27,14 +27,15 @@ public record Redecision(
   }
 
   /**
- * One snapshot evaluated under both policies.
- * @param observer the instance that decided
- * @param decided the decision under the original policy
- * @param otherwise the decision under the alternative policy
- * @param seen the original diagnosis
- * @param otherwiseSeen the diagnosis with the alternative timeouts
- * @param differs whether the rule or the chosen node differs
- */
+   * One snapshot evaluated under both policies.
+   *
+   * @param observer the instance that decided
+   * @param decided the decision under the original policy
+   * @param otherwise the decision under the alternative policy
+   * @param seen the original diagnosis
+   * @param otherwiseSeen the diagnosis with the alternative timeouts
+   * @param differs whether the rule or the chosen node differs
+   */
   public record Step(
       Instant at,
       String observer,

@@ -19,9 +19,7 @@ public final class Lateness {
   /** As many minutes as a chart has points. */
   private static final Duration EACH = Duration.ofDays(3);
 
-  /**
- * A node without samples for this long is no longer monitored.
- */
+  /** A node without samples for this long is no longer monitored. */
   private static final Duration LATELY = Duration.ofMinutes(3);
 
   private Lateness() {}

@@ -32,9 +32,7 @@ public final class Marks {
   public static final Set<String> TYPES =
       Set.of(SUSPECTED, ORDERED, PROMOTED, STATE, PAUSED, RESUMED, MAINTAINED, RELEASED);
 
-  /**
- * States of a server that is stopped or does not accept connections.
- */
+  /** States of a server that is stopped or does not accept connections. */
   private static final Set<String> GONE = Set.of("DOWN", "STARTING", "REJECTING");
 
   /** What is seen of a node is one of these when it serves again. */

@@ -61,9 +61,10 @@ public final class EventSchemas {
   }
 
   /**
- * Converts a payload to the current version. Payloads from newer releases are unchanged.
- * @param version the stored version
- */
+   * Converts a payload to the current version. Payloads from newer releases are unchanged.
+   *
+   * @param version the stored version
+   */
   public Map<String, Object> upcast(String type, int version, Map<String, Object> payload) {
     Map<String, Object> upcast = payload;
     for (Upcaster upcaster : upcasters.getOrDefault(type, List.of())) {

@@ -20,20 +20,17 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * @param events the number deleted in this run
  */
 public record RetiredEvents(String stream, Link end, long events) {
-  /**
- * The stream that records deletions.
- */
+  /** The stream that records deletions. */
   public static final String STREAM = "retention";
 
-  /**
- * The event type.
- */
+  /** The event type. */
   public static final String TYPE = "history.retired";
 
   /**
- * Creates the event that records a deletion.
- * @param before the retention cutoff
- */
+   * Creates the event that records a deletion.
+   *
+   * @param before the retention cutoff
+   */
   public static DomainEvent told(
       UUID id, Instant at, Actor by, Instant before, List<RetiredEvents> retired) {
     long events = retired.stream().mapToLong(RetiredEvents::events).sum();
@@ -55,9 +52,7 @@ public record RetiredEvents(String stream, Link end, long events) {
             retired.stream().map(RetiredEvents::payload).toList()));
   }
 
-  /**
- * Returns the retention cutoff; empty for other event types.
- */
+  /** Returns the retention cutoff; empty for other event types. */
   public static Optional<Instant> before(DomainEvent event) {
     if (!event.type().equals(TYPE) || !(event.payload().get("before") instanceof String moment)) {
       return Optional.empty();

@@ -22,19 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the state of an incident from its events. */
 public final class IncidentProjection {
-  /**
- * The prefix of all phase event types.
- */
+  /** The prefix of all phase event types. */
   public static final String TYPE_PREFIX = "incident.";
 
-  /**
- * The event type of an acknowledgement.
- */
+  /** The event type of an acknowledgement. */
   public static final String TAKEN = "incident.taken";
 
-  /**
- * Identifies a lossless promotion in events that predate the {@code loss_excluded} field.
- */
+  /** Identifies a lossless promotion in events that predate the {@code loss_excluded} field. */
   private static final String NOTHING_LOST = "nothing ";
 
   private static final String CLUSTER_STREAM = DomainEvent.clusterStream("");
@@ -45,8 +39,8 @@ public final class IncidentProjection {
 
   private record Step(IncidentPhase phase, DomainEvent event) {
     /**
- * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
- */
+     * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
+     */
     double elapsedMs(Instant startedAt) {
       return event.payload().get("elapsed_ms") instanceof Number ms
           ? ms.doubleValue()
@@ -70,17 +64,16 @@ public final class IncidentProjection {
     return TYPE_PREFIX + phase.name().toLowerCase(Locale.ROOT);
   }
 
-  /**
- * Returns whether the event changes an incident's phase or assignee.
- */
+  /** Returns whether the event changes an incident's phase or assignee. */
   public static boolean tells(DomainEvent event) {
     return step(event).isPresent() || (event.type().equals(TAKEN) && event.incident() != null);
   }
 
   /**
- * Returns the incident; empty if there is no phase event.
- * @param events of one incident, in chronological order
- */
+   * Returns the incident; empty if there is no phase event.
+   *
+   * @param events of one incident, in chronological order
+   */
   public static Optional<Incident> project(List<DomainEvent> events) {
     List<Step> steps = events.stream().flatMap(event -> step(event).stream()).toList();
     UUID id = steps.isEmpty() ? null : steps.getFirst().event().incident();
@@ -140,9 +133,7 @@ public final class IncidentProjection {
     return in == null ? null : blocked.event().at().plusMillis(in);
   }
 
-  /**
- * Returns the first write on the final primary. A new leader instance repeats the check.
- */
+  /** Returns the first write on the final primary. A new leader instance repeats the check. */
   private static Optional<Step> writable(List<Step> steps) {
     Optional<Step> last = last(steps, IncidentPhase.WRITABLE);
     return steps.stream()
@@ -152,8 +143,8 @@ public final class IncidentProjection {
   }
 
   /**
- * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
- */
+   * Uses the monotonic duration if one instance saw the whole incident, otherwise the wall clock.
+   */
   private static Long rtoMs(List<Step> steps, Step writable, Instant startedAt) {
     Long told = writable.number("rto_ms");
     if (told != null) {
@@ -168,9 +159,7 @@ public final class IncidentProjection {
     return Math.max(0, Duration.between(begun, writable.event().at()).toMillis());
   }
 
-  /**
- * Uses the estimate made when the candidate was chosen. A resumed promotion records none.
- */
+  /** Uses the estimate made when the candidate was chosen. A resumed promotion records none. */
   private static @Nullable Long rpoBytes(List<Step> steps) {
     return judged(steps).map(step -> step.number("loss_bytes")).orElse(null);
   }
@@ -217,17 +206,16 @@ public final class IncidentProjection {
   }
 
   /**
- * Ignores rejoins, events after the cluster's deletion, and a recovery after the end. An instance that opened an incident without a leader cannot know that another has ended it.
- */
+   * Ignores rejoins, events after the cluster's deletion, and a recovery after the end. An instance
+   * that opened an incident without a leader cannot know that another has ended it.
+   */
   private static boolean changes(Step before, Step step) {
     return before.phase() != IncidentPhase.CLOSED
         && step.phase() != IncidentPhase.REJOINED
         && (step.phase() != IncidentPhase.RECOVERED || !hasEnded(stateAfter(before.phase())));
   }
 
-  /**
- * An instance that sees a recovery may be unaware of an earlier promotion.
- */
+  /** An instance that sees a recovery may be unaware of an earlier promotion. */
   private static State state(Step deciding, boolean promoted) {
     State state = stateAfter(deciding.phase());
     return promoted && state == State.RECOVERED ? State.RESOLVED : state;

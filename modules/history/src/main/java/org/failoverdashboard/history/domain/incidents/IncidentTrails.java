@@ -23,9 +23,7 @@ public final class IncidentTrails {
   public static final Comparator<UUID> NEWEST_FIRST =
       Comparator.comparing(UUID::toString).reversed();
 
-  /**
- * Large enough to track every incident when a region with a thousand clusters fails.
- */
+  /** Large enough to track every incident when a region with a thousand clusters fails. */
   public static final int MOST_OPEN = 2_000;
 
   private final int capacity;

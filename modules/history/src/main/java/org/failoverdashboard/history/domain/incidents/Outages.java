@@ -39,9 +39,7 @@ final class Outages {
     return total;
   }
 
-  /**
- * Returns empty for a switchover that has not blocked writes.
- */
+  /** Returns empty for a switchover that has not blocked writes. */
   static Optional<Outage> of(Incident incident, Instant now) {
     Optional<Instant> begin =
         isPlanned(incident)
@@ -50,9 +48,7 @@ final class Outages {
     return begin.map(from -> new Outage(from, later(from, end(incident, from, now))));
   }
 
-  /**
- * A drill is either a switchover or an injected fault.
- */
+  /** A drill is either a switchover or an injected fault. */
   private static boolean isPlanned(Incident incident) {
     return switch (incident.kind()) {
       case FAILOVER, STALL -> false;

@@ -24,9 +24,7 @@ public final class InventoryProjection {
   private static final DateTimeFormatter MICROSECONDS =
       new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
-  /**
- * Event fields that are not part of the state.
- */
+  /** Event fields that are not part of the state. */
   private static final Set<String> NO_STATE =
       Set.of("password", "password_stored", "patroni_password", "role");
 
@@ -165,17 +163,13 @@ public final class InventoryProjection {
     return with(cluster, "nodes", nodes);
   }
 
-  /**
- * Node events use the name {@code cluster/node}.
- */
+  /** Node events use the name {@code cluster/node}. */
   private static String nodeName(DomainEvent event) {
     String name = String.valueOf(event.payload().get("name"));
     return name.substring(name.indexOf('/') + 1);
   }
 
-  /**
- * Any action in a term implies that the term was claimed.
- */
+  /** Any action in a term implies that the term was claimed. */
   private static Map<String, Object> inTerm(Map<String, Object> cluster, DomainEvent event) {
     return term(event.payload()) > term(cluster)
         ? with(cluster, "term", term(event.payload()))

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The states of all regions and clusters, by stream, as {@link InventoryProjection} has them. */
 public final class InventoryStates {
-  /**
- * Defaults for fields that earlier releases did not record.
- */
+  /** Defaults for fields that earlier releases did not record. */
   private static final Map<String, Object> DEFAULTS = defaults();
 
   private final Map<String, Map<String, Object>> states = new TreeMap<>();
@@ -40,9 +38,7 @@ public final class InventoryStates {
     states.compute(event.stream(), (_, before) -> InventoryProjection.after(before, event));
   }
 
-  /**
- * Compares these replayed states with the stored ones.
- */
+  /** Compares these replayed states with the stored ones. */
   public InventoryProof compare(InventoryStates stored) {
     JsonNode told = tree();
     JsonNode there = stored.tree();

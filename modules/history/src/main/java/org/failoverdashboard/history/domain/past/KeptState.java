@@ -17,9 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param state in the format of {@link InventoryProjection}; null if the object had been deleted
  */
 public record KeptState(String stream, @Nullable Map<String, Object> state) {
-  /**
- * The event type.
- */
+  /** The event type. */
   public static final String TYPE = "history.state_kept";
 
   public DomainEvent told(UUID id, Instant at, Actor by) {
@@ -31,9 +29,7 @@ public record KeptState(String stream, @Nullable Map<String, Object> state) {
     return new DomainEvent(id, RetiredEvents.STREAM, TYPE, at, by, null, reason, payload);
   }
 
-  /**
- * Returns empty for other event types.
- */
+  /** Returns empty for other event types. */
   @SuppressWarnings("unchecked") // Of a JSON object, the names are texts.
   public static Optional<KeptState> of(DomainEvent event) {
     return event.type().equals(TYPE) && event.payload().get("stream") instanceof String stream

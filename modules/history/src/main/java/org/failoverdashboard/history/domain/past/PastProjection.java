@@ -15,9 +15,7 @@ import org.failoverdashboard.history.api.past.PastNode.Numbers;
 
 /** Computes cluster states at a past time from the preceding views and samples. */
 public final class PastProjection {
-  /**
- * Samples are taken every second, so a gap this long means that monitoring had stopped.
- */
+  /** Samples are taken every second, so a gap this long means that monitoring had stopped. */
   public static final Duration UNWATCHED_AFTER = Duration.ofSeconds(15);
 
   private static final String CREATED = "inventory.cluster_created";
@@ -61,11 +59,13 @@ public final class PastProjection {
   }
 
   /**
- * Selects one view per cluster. It prefers an instance that was still monitoring, then this instance, then the latest change.
- * @param views the latest view of each cluster and instance
- * @param numbers the preceding samples within {@link #UNWATCHED_AFTER}
- * @param here this instance's name
- */
+   * Selects one view per cluster. It prefers an instance that was still monitoring, then this
+   * instance, then the latest change.
+   *
+   * @param views the latest view of each cluster and instance
+   * @param numbers the preceding samples within {@link #UNWATCHED_AFTER}
+   * @param here this instance's name
+   */
   public static List<PastCluster> clusters(
       Collection<PastCluster> views,
       Existence existence,

@@ -19,9 +19,7 @@ import org.jspecify.annotations.Nullable;
  * is needed to read it.
  */
 public final class ViewEvents {
-  /**
- * The event type.
- */
+  /** The event type. */
   public static final String TYPE = "cluster.view_changed";
 
   private ViewEvents() {}

@@ -28,9 +28,7 @@ public final class ReplicaSource implements DataSource, ReportSource {
 
   private static final String POSITION = "select pg_wal_lsn_diff(pg_current_wal_lsn(), '0/0')";
 
-  /**
- * A server that is not in recovery is not a replica.
- */
+  /** A server that is not in recovery is not a replica. */
   private static final String REPLAYED =
       """
       select case when pg_is_in_recovery()
@@ -67,9 +65,7 @@ public final class ReplicaSource implements DataSource, ReportSource {
     this.seen = new Seen(time.nanoTime(), null, "it has not been checked yet", true);
   }
 
-  /**
- * Refreshes the availability of both servers and the replica's lag.
- */
+  /** Refreshes the availability of both servers and the replica's lag. */
   public synchronized void check() {
     if (replica == null) {
       return;

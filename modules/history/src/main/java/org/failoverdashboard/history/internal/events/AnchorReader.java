@@ -60,9 +60,7 @@ final class AnchorReader {
     return Sql.list(control, sql, AnchorReader::anchor, stream).stream().findFirst();
   }
 
-  /**
- * Returns anchors that are missing or do not match the retention log.
- */
+  /** Returns anchors that are missing or do not match the retention log. */
   List<Broken> untold() throws SQLException {
     return Sql.list(control, UNTOLD, AnchorReader::broken);
   }

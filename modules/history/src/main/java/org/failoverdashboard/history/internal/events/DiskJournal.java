@@ -109,9 +109,7 @@ public final class DiskJournal implements AutoCloseable {
     return found;
   }
 
-  /**
- * Removes the entries last returned by {@link #oldest}.
- */
+  /** Removes the entries last returned by {@link #oldest}. */
   public void removeOldest() throws IOException {
     for (int length : handedOut) {
       head += FRAME + length;

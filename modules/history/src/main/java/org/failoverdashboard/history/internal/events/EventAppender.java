@@ -30,9 +30,7 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
  * when its outcome is unknown.
  */
 public final class EventAppender {
-  /**
- * An arbitrary unique lock key: "history" in ASCII.
- */
+  /** An arbitrary unique lock key: "history" in ASCII. */
   private static final long APPEND_LOCK = 0x686973746f7279L;
 
   private static final String INSERT =
@@ -74,9 +72,7 @@ public final class EventAppender {
     });
   }
 
-  /**
- * Returns the stream version to pass to {@link #append(DomainEvent, long)}.
- */
+  /** Returns the stream version to pass to {@link #append(DomainEvent, long)}. */
   public long version(String stream) throws SQLException {
     return transaction(connection -> version(connection, stream));
   }
@@ -117,9 +113,7 @@ public final class EventAppender {
     }
   }
 
-  /**
- * Appends events in the transaction of the change that they describe.
- */
+  /** Appends events in the transaction of the change that they describe. */
   public static void appendTo(Connection connection, List<DomainEvent> events) throws SQLException {
     append(connection, events.stream().map(CurrentRequest::mark).map(EventContent::of).toList());
   }

@@ -5,17 +5,13 @@ import org.failoverdashboard.history.domain.events.EventContent;
 
 /** Buffers events while the control database is unavailable. Used by one thread. */
 public interface EventJournal {
-  /**
- * Appends all events durably; returns false if they cannot be stored.
- */
+  /** Appends all events durably; returns false if they cannot be stored. */
   boolean keep(List<EventContent> events);
 
   /** The oldest that are kept, at most so many. */
   List<EventContent> oldest(int limit);
 
-  /**
- * Removes the entries last returned by {@link #oldest}.
- */
+  /** Removes the entries last returned by {@link #oldest}. */
   void removeOldest();
 
   /** How many are kept; may be asked by any thread. */
@@ -24,9 +20,7 @@ public interface EventJournal {
   /** How many were kept and could not be read again; may be asked by any thread. */
   long lost();
 
-  /**
- * A disabled journal, which leaves pending entries in memory.
- */
+  /** A disabled journal, which leaves pending entries in memory. */
   EventJournal NONE =
       new EventJournal() {
         @Override

@@ -36,9 +36,7 @@ public final class EventQueue {
   private long done;
   private int awaiting;
 
-  /**
- * Counts calls to wait, so that a short wait is not missed.
- */
+  /** Counts calls to wait, so that a short wait is not missed. */
   private long asked;
 
   /**
@@ -78,8 +76,9 @@ public final class EventQueue {
   }
 
   /**
- * Takes a batch, waiting briefly for more events unless a caller awaits durability. Batching leaves CPU and disk capacity to a running failover.
- */
+   * Takes a batch, waiting briefly for more events unless a caller awaits durability. Batching
+   * leaves CPU and disk capacity to a running failover.
+   */
   public List<DomainEvent> gather(int limit, Duration patience, Duration moment)
       throws InterruptedException {
     List<DomainEvent> first = take(limit, patience);
@@ -92,9 +91,7 @@ public final class EventQueue {
     return batch;
   }
 
-  /**
- * Marks the oldest taken events as processed.
- */
+  /** Marks the oldest taken events as processed. */
   public void done(int count) {
     waiting.addAndGet(-count);
     lock.lock();

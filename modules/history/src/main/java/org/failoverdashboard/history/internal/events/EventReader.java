@@ -26,9 +26,7 @@ public final class EventReader {
         from event
       """;
 
-  /**
- * Excludes the view streams, which serve only point-in-time queries.
- */
+  /** Excludes the view streams, which serve only point-in-time queries. */
   private static final String NEWS = "stream not like 'view:%'";
 
   /** Goes from stream to stream in the index instead of over all events. */

@@ -48,8 +48,9 @@ public final class JdbcEventStore implements EventStore {
       """;
 
   /**
- * Excludes incidents that the leader instance will end: those in {@code open_incident}, running failovers, and failovers whose commits wait for a former primary that still exists.
- */
+   * Excludes incidents that the leader instance will end: those in {@code open_incident}, running
+   * failovers, and failovers whose commits wait for a former primary that still exists.
+   */
   private static final String SEEN_WELL =
       """
       with begun as materialized (
@@ -107,9 +108,7 @@ public final class JdbcEventStore implements EventStore {
     }
   }
 
-  /**
- * Closes abandoned incidents. It takes the append lock only if there are any.
- */
+  /** Closes abandoned incidents. It takes the append lock only if there are any. */
   public void endLeftOpen() throws SQLException {
     try (Connection connection = control.getConnection()) {
       if (seenWell(connection).isEmpty() && ofDeleted(connection).isEmpty()) {

@@ -21,13 +21,9 @@ public final class RecentHistory {
   public static final int EVENTS = 500;
   static final int INCIDENTS = 200;
 
-  /**
- * Receives new events and incident changes. It must not block.
- */
+  /** Receives new events and incident changes. It must not block. */
   public interface Listener {
-    /**
- * For use outside the application, such as in a restore.
- */
+    /** For use outside the application, such as in a restore. */
     Listener NONE =
         new Listener() {
           @Override
@@ -50,9 +46,7 @@ public final class RecentHistory {
     this.listener = listener;
   }
 
-  /**
- * Adds an event and notifies the listener. The lock preserves the order.
- */
+  /** Adds an event and notifies the listener. The lock preserves the order. */
   public synchronized void add(RecordedEvent event) {
     if (events.containsKey(event.event().id())) {
       // Recorded here too, and stored with the change that it tells of.
@@ -87,10 +81,11 @@ public final class RecentHistory {
   }
 
   /**
- * Evicts entries that retention deleted, so that all instances show the same history.
- * @param stored the IDs of the newest remaining events
- * @param incidents the IDs of the newest remaining incidents
- */
+   * Evicts entries that retention deleted, so that all instances show the same history.
+   *
+   * @param stored the IDs of the newest remaining events
+   * @param incidents the IDs of the newest remaining incidents
+   */
   synchronized void forget(Instant before, Set<UUID> stored, Set<UUID> incidents) {
     events
         .values()

@@ -26,12 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Records incident notes, acknowledgements and follow-ups in the cluster's event stream. */
 public final class RecordedNotes implements IncidentNotes {
-  
+
   private static final int ATTEMPTS = 10;
 
-  /**
- * Reads all events of an incident.
- */
+  /** Reads all events of an incident. */
   public interface Told {
     List<RecordedEvent> of(UUID incident) throws SQLException;
   }
@@ -106,9 +104,7 @@ public final class RecordedNotes implements IncidentNotes {
     }
   }
 
-  /**
- * Uses optimistic locking, so that only one of two concurrent completions succeeds.
- */
+  /** Uses optimistic locking, so that only one of two concurrent completions succeeds. */
   private void end(UUID followUp, DomainEvent done) throws SQLException {
     for (int attempt = 1; ; attempt++) {
       long seen = appender.version(done.stream());

@@ -119,8 +119,9 @@ public final class StoredPast implements Past {
   }
 
   /**
- * Selects this instance if it was monitoring, otherwise the instance that saw the most changes. Returns empty if there are no views.
- */
+   * Selects this instance if it was monitoring, otherwise the instance that saw the most changes.
+   * Returns empty if there are no views.
+   */
   private Optional<String> observer(String stream, Instant from, Instant to) throws SQLException {
     Map<String, Long> changes = views.changes(stream, from, to);
     List<PastCluster> seen = domain(views.last(stream, to)).stream().map(ViewEvents::read).toList();

@@ -5,17 +5,13 @@ import org.failoverdashboard.history.api.charts.Sample;
 
 /** Buffers samples while the control database is unavailable. Used by one thread. */
 public interface SampleJournal {
-  /**
- * Appends all samples; returns false if they cannot be stored.
- */
+  /** Appends all samples; returns false if they cannot be stored. */
   boolean keep(List<Sample> samples);
 
   /** The oldest batch that is kept. */
   List<Sample> oldest();
 
-  /**
- * Removes the entries last returned by {@link #oldest}.
- */
+  /** Removes the entries last returned by {@link #oldest}. */
   void removeOldest();
 
   /** How many are kept; may be asked by any thread. */
@@ -24,9 +20,7 @@ public interface SampleJournal {
   /** How many were kept and could not be read again; may be asked by any thread. */
   long lost();
 
-  /**
- * A disabled journal, which leaves pending entries in memory.
- */
+  /** A disabled journal, which leaves pending entries in memory. */
   SampleJournal NONE =
       new SampleJournal() {
         @Override

@@ -26,9 +26,7 @@ public final class SamplePartitions {
     this.control = control;
   }
 
-  /**
- * Creates the missing partitions for a time range.
- */
+  /** Creates the missing partitions for a time range. */
   public void make(SampleLevel level, Instant from, Instant to) throws SQLException {
     try (Connection connection = control.getConnection()) {
       make(connection, level, from, to);

@@ -57,8 +57,9 @@ public final class SampleStore {
   }
 
   /**
- * Writes samples, skipping those stored by an earlier attempt. It creates partitions for old samples.
- */
+   * Writes samples, skipping those stored by an earlier attempt. It creates partitions for old
+   * samples.
+   */
   public void appendAgain(List<Sample> samples) throws SQLException {
     write(
         samples,

@@ -57,9 +57,7 @@ public final class SampleUpkeep {
     }
   }
 
-  /**
- * Runs the pending rollups and returns the number of buckets processed.
- */
+  /** Runs the pending rollups and returns the number of buckets processed. */
   public int rollUp() throws SQLException {
     return rollUp.all(BUCKETS);
   }
@@ -86,9 +84,7 @@ public final class SampleUpkeep {
         .orElse(Instant.MAX);
   }
 
-  /**
- * Reads the database, because old open incidents may not be in memory.
- */
+  /** Reads the database, because old open incidents may not be in memory. */
   private Stream<Instant> toldOpen() throws SQLException {
     String sql = "select min(told_at) from open_incident";
     return Sql.one(control, sql, row -> Stream.ofNullable(Sql.instantOrNull(row, "min")));

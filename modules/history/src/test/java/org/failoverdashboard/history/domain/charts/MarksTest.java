@@ -56,7 +56,7 @@ class MarksTest {
   }
 
   @Test
-  void aRestartLastsFromGoingAwayToServingAgain() {
+  void restartAnnotationCoversTheDowntime() {
     List<Mark> marks =
         Marks.of(
             List.of(

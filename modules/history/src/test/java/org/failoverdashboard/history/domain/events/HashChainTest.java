@@ -40,7 +40,7 @@ class HashChainTest {
   }
 
   @Test
-  void aMissingEventShowsAtTheNext() {
+  void detectsMissingEventAtItsSuccessor() {
     store("system", Map.of());
     store("system", Map.of());
     store("system", Map.of());
