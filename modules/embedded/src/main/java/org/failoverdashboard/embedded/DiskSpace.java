@@ -37,7 +37,7 @@ public final class DiskSpace {
     return left(directory) == 0;
   }
 
-  /** In megabytes; as if there were plenty where the system does not tell. */
+  /** Returns the free megabytes, or the maximum value if unknown. */
   private static long left(Path directory) {
     try {
       return Files.getFileStore(existing(directory)).getUsableSpace() / MEGABYTE;

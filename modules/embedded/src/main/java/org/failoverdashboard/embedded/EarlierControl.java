@@ -134,7 +134,7 @@ public final class EarlierControl {
     }
   }
 
-  /** Those of upgrades: what people put aside has no backup in it. */
+  /** Lists the copies made by upgrades. Manual copies contain no backup file. */
   private static List<String> copies(Path place) throws IOException {
     return names(place).stream()
         .filter(name -> Files.exists(place.resolveSibling(name).resolve(BACKUP)))

@@ -81,11 +81,10 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * Where a server answers: at the address at which it is told to listen, and where that is any, at
-   * this machine's own.
+   * Returns the URL of the listen address, using loopback for a wildcard address.
    *
    * @param scheme http or https
-   * @param variables of which {@code FAILOVER_HTTP_HOST} or {@code FAILOVER_HTTPS_HOST} counts
+   * @param variables supplies {@code FAILOVER_HTTP_HOST} or {@code FAILOVER_HTTPS_HOST}
    */
   public static URI uri(String scheme, Map<String, String> variables, int port) {
     String host = host(scheme, variables);
@@ -420,9 +419,8 @@ public final class LibertyServer implements AutoCloseable {
   }
 
   /**
-   * Leads the server to what an administrator says, where it is told of such a directory. It has to
-   * lie below a place that Liberty's console knows by name, else that shows no such file; and since
-   * the console makes none, there is one to change.
+   * Links the administrator's configuration into the server directory. Admin Center shows only
+   * files below known locations and cannot create files, so an editable file is provided.
    */
   private void offerOwnSettings() throws IOException {
     Path output = settings.outputDirectory().resolve(LibertySettings.SERVER);

@@ -58,7 +58,7 @@ public final class Platform {
     }
   }
 
-  /** Java tells only names, and in a container a user may have none; its files have its id. */
+  /** Reads the UID from a new file. Java exposes only user names, which a container may lack. */
   private static int readUid() {
     try {
       Path mine = Files.createTempFile("whoami", "");

@@ -92,7 +92,7 @@ final class PostgresDirectory {
     write("standby.signal", "");
   }
 
-  /** Lays a certificate and its key where the server looks for them unless it is told otherwise. */
+  /** Writes a certificate and its key to PostgreSQL's default locations. */
   void show(ServerCertificate shown) throws IOException {
     write("server.crt", Files.readString(shown.certificates()));
     Path key = path.resolve("server.key");

@@ -193,7 +193,7 @@ public final class Program implements AutoCloseable {
       environment.put("FAILOVER_SECRET_KEY_PREVIOUS", secrets.previousKey());
     }
     environment.put("FAILOVER_METRICS_PASSWORD", metricsPassword);
-    // Observers that share a control database are told apart by it.
+    // Distinguishes instances that share a control database.
     environment.put("FAILOVER_OBSERVER", database != null ? "here" : Platform.hostName());
     environment.put("FAILOVER_HISTORY_JOURNAL", settings.directory().resolve("journal").toString());
     if (database != null) {

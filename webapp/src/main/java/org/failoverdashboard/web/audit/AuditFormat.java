@@ -31,7 +31,7 @@ enum AuditFormat {
           + "\r\n";
     }
   },
-  /** An event as REST tells it on each line. */
+  /** One event per line, in its REST representation. */
   JSONL("jsonl", "application/jsonl", "") {
     @Override
     String line(EventItem event, ObjectMapper json) throws JsonProcessingException {
@@ -69,8 +69,8 @@ enum AuditFormat {
   abstract String line(EventItem event, ObjectMapper json) throws JsonProcessingException;
 
   /**
-   * What a spreadsheet would take for a formula gets an apostrophe before it: people choose what
-   * stands there (OWASP, "CSV Injection").
+   * Quotes a cell and prefixes formulas with an apostrophe, because the text is user input (OWASP,
+   * "CSV Injection").
    */
   private static String cell(String text) {
     boolean formula = !text.isEmpty() && "=+-@\t\r".indexOf(text.charAt(0)) >= 0;

@@ -22,13 +22,12 @@ public final class ErrorGroups {
   private static final String OURS = "org.failoverdashboard.";
 
   /**
-   * Lines that have the same cause. Public, as is the class around it: pages can read nothing else.
+   * Log records with the same cause. It and its enclosing class are public for Faces expressions.
    *
-   * @param logger who wrote them
-   * @param message of the last one
-   * @param cause what was thrown first of all; null where nothing was
-   * @param place where in this program that was; null where it was nowhere
-   * @param trace of the last one, its first lines; empty where nothing was thrown
+   * @param message of the latest record
+   * @param cause the root exception class, if any
+   * @param place the first application frame, if any
+   * @param trace the top frames of the latest record
    */
   public record Group(
       String logger,
@@ -52,7 +51,7 @@ public final class ErrorGroups {
   }
 
   /**
-   * @param message as people read it
+   * @param message the formatted message
    */
   synchronized void add(LogRecord line, String message) {
     Throwable first = line.getThrown() == null ? null : first(line.getThrown());

@@ -38,7 +38,7 @@ class EventLines {
     }
   }
 
-  /** People write reasons: what stands after the end of a line would pass for a line of its own. */
+  /** Escapes line breaks, so that user input cannot forge log lines. */
   static String onOneLine(String reason) {
     return reason.replaceAll("\\R", "\\\\n");
   }

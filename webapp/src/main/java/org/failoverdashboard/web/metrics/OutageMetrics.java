@@ -29,7 +29,7 @@ import org.failoverdashboard.regions.api.time.Time;
  */
 @ApplicationScoped
 class OutageMetrics {
-  /** More than ever run at once; an incident is told again after it has ended, as with a note. */
+  /** Exceeds the number of concurrent incidents. An ended incident can be reported again. */
   private static final int REMEMBERED = 4_096;
 
   /** What came of an incident for those who write. */

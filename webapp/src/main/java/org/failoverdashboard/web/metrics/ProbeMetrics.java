@@ -52,7 +52,7 @@ public class ProbeMetrics {
                 .build());
   }
 
-  /** A cluster is told again with each observation: only what is new in it counts. */
+  /** Counts only new observations, because each event contains the whole cluster. */
   void observed(@Observes ClusterObserved seen) {
     for (NodeObservations node : seen.observations().nodes()) {
       Observation latest = node.latest();

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 public final class PlainPage {
   private PlainPage() {}
 
-  /** A problem as people read it who sent a form: what happened, and the way back. */
+  /** Renders a problem as a page with navigation links. */
   static void problem(Problem problem, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     String main =

@@ -145,7 +145,9 @@ public final class Problems {
     };
   }
 
-  /** What the resource wrote for people; frameworks write {@code HTTP 404 Not Found}, or codes. */
+  /**
+   * Returns the resource's message, replacing framework text such as {@code HTTP 404 Not Found}.
+   */
   private static String message(WebApplicationException failure) {
     String message = String.valueOf(failure.getMessage());
     boolean forPeople = !message.startsWith("HTTP ") && !message.startsWith("RESTEASY");

@@ -33,14 +33,7 @@ import org.jspecify.annotations.Nullable;
 @Tag(name = "History")
 @ApplicationScoped
 public class IncidentReportResource {
-  /**
-   * The report of an incident as REST tells it.
-   *
-   * @param timeline what happened in it, and meanwhile to its cluster, oldest first
-   * @param complete false when more happened meanwhile than a report holds
-   * @param whoDidWhat what people and keys did, and why
-   * @param lag of each node, from samples
-   */
+  /** The REST representation of an {@link IncidentReport}. */
   public record ReportItem(
       Incident incident,
       Instant from,
@@ -83,7 +76,7 @@ public class IncidentReportResource {
   public record DoneForm(@Nullable String how) {}
 
   /**
-   * A note as people send it. Null means left out.
+   * The request to add a note.
    *
    * @param text required
    */

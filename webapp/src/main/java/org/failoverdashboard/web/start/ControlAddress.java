@@ -37,8 +37,8 @@ public class ControlAddress {
   private static final Logger LOG = System.getLogger(ControlAddress.class.getName());
 
   /**
-   * A promotion begins another timeline, a restart does not; it heads the name of each file of WAL,
-   * which every role may ask for, and no standby tells (PostgreSQL manual, 9.28.3 and 26.3.6).
+   * Reads the timeline from the WAL file name, which needs no privilege but works only on a
+   * primary. A promotion changes it; a restart does not (PostgreSQL manual, 9.28.3 and 26.3.6).
    */
   private static final String TIMELINE =
       """
@@ -67,8 +67,8 @@ public class ControlAddress {
   @Resource private TimerService timers;
 
   /**
-   * Where the address led last; null until a server has told it. The pool is not asked again: that
-   * one of its sessions has followed says nothing of the others.
+   * The last known timeline. The pool is not queried again, because one connection does not
+   * represent the others.
    */
   private volatile @Nullable String known;
 

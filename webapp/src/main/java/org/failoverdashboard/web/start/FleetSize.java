@@ -25,7 +25,7 @@ class FleetSize {
   private final Path file;
   private final boolean tunedSmall;
 
-  /** As the file was last told; null before. Every failover changes the inventory, too. */
+  /** The last value written to the file. It avoids a write on every inventory change. */
   private @Nullable Boolean small;
 
   /** Liberty names its directory, and {@code small-fleet.options} says that it was read. */

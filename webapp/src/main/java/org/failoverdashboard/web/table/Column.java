@@ -26,7 +26,7 @@ enum Column {
   PROMOTION,
   PRIORITY,
   MAINTENANCE,
-  /** What people note for themselves. */
+  /** Free-text notes, which are ignored. */
   REMARK("remarks", "comment", "comments", "note", "notes", "description", "owner", "contact");
 
   /** Each between commas. */

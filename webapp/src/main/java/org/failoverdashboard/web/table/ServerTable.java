@@ -406,8 +406,8 @@ public record ServerTable(InventoryForm inventory, List<Gap> gaps, Map<String, I
     }
 
     /**
-     * Without a name a node is called as its host, by the first part of that. People head hosts as
-     * servers, too: no node's name has a dot.
+     * Builds a node, named after the first label of its host by default. A name with a dot is
+     * treated as a host.
      */
     private NodeForm node() {
       String named = name(Column.NODE);

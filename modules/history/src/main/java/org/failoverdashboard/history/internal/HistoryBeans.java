@@ -115,8 +115,7 @@ class HistoryBeans {
   }
 
   /**
-   * @param directory where events and samples wait while the control database is away; empty for
-   *     memory alone
+   * @param directory for the journals; empty to buffer only in memory
    */
   @Produces
   @Singleton
@@ -241,7 +240,7 @@ class HistoryBeans {
     return new StoredAudit(replicaSource);
   }
 
-  /** Where events and samples wait on disk while the control database is away. */
+  /** The disk buffers used while the control database is unavailable. */
   record Journals(EventJournal events, SampleJournal samples) {
     static final Journals NONE = new Journals(EventJournal.NONE, SampleJournal.NONE);
 

@@ -15,19 +15,16 @@ import org.jspecify.annotations.Nullable;
 public record Reliability(Instant from, Instant to, boolean complete, List<OfCluster> clusters) {
 
   /**
-   * One cluster.
+   * The statistics of one cluster.
    *
-   * @param objective for which share of the span it should have taken writes, 0 to 1
-   * @param availability the share of the span in which it took writes, 0 to 1
-   * @param downtimeMs for how long it took none, in ms; overlapping incidents count once
-   * @param budgetMs for how long it may take none in a span of this length
-   * @param budgetLeftMs what is left of that; negative when more was used
-   * @param mttrMs from the beginning to the end of an incident that nobody had planned, the mean of
-   *     those that ended; null without any
-   * @param rtoMs of failovers, switchovers and drills; null without any
-   * @param rpoBytes as {@code rtoMs}
-   * @param byCause how many incidents of which kind: {@code FAILOVER}, {@code STALL}, {@code
-   *     SWITCHOVER}, {@code DRILL}, and {@code RECOVERED} where a lost primary came back by itself
+   * @param objective the target availability, 0 to 1
+   * @param availability the fraction of time in which it accepted writes
+   * @param downtimeMs overlapping incidents count once
+   * @param budgetMs the allowed downtime in the range
+   * @param budgetLeftMs negative if exceeded
+   * @param mttrMs the mean duration of ended unplanned incidents, if any
+   * @param rtoMs of failovers, switchovers and drills, if any; likewise {@code rpoBytes}
+   * @param byCause counts by incident kind, with {@code RECOVERED} for a primary that returned
    */
   public record OfCluster(
       String cluster,

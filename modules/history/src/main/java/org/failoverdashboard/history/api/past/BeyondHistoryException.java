@@ -7,7 +7,7 @@ public class BeyondHistoryException extends RuntimeException {
   private final String reason;
 
   /**
-   * @param reason for people, without a subject: "is in the future"
+   * @param reason a clause without a subject, such as "is in the future"
    */
   public BeyondHistoryException(String reason) {
     super(reason);

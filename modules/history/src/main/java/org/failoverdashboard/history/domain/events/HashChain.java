@@ -33,11 +33,7 @@ public final class HashChain {
     }
   }
 
-  /**
-   * The first event that does not fit.
-   *
-   * @param reason a sentence for people
-   */
+  /** The first event that breaks a hash chain. */
   public record Break(StoredEvent event, String reason) {}
 
   private HashChain() {}

@@ -28,8 +28,8 @@ public record ReliabilityProjection(
     Instant from, Instant to, ToDoubleFunction<String> objective, Instant now) {
 
   /**
-   * @param clusters names of those that are told of whether or not they had an incident
-   * @param incidents of any time; those outside of the span are left out
+   * @param clusters included even if they had no incident
+   * @param incidents those outside the range are ignored
    */
   public List<OfCluster> of(List<String> clusters, List<Incident> incidents) {
     TreeMap<String, List<Incident>> byCluster =

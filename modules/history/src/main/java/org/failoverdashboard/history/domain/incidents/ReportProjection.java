@@ -50,7 +50,7 @@ public record ReportProjection(List<DomainEvent> own, List<RecordedEvent> timeli
         .toList();
   }
 
-  /** Of people and keys. */
+  /** Returns the actions of users and API keys. */
   public List<Deed> deeds() {
     return timeline.stream()
         .map(RecordedEvent::event)

@@ -20,7 +20,7 @@ public final class PastRegions {
 
   private PastRegions() {}
 
-  /** The types of the events that tell of regions. */
+  /** Returns the event types that create or change regions. */
   public static List<String> types() {
     return List.of(CREATED, CHANGED);
   }

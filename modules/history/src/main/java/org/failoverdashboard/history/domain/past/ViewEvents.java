@@ -94,7 +94,7 @@ public final class ViewEvents {
     return payload;
   }
 
-  /** The view that an event tells of; what it leaves out is unknown. */
+  /** Reads the view from an event. Missing fields are unknown. */
   public static PastCluster read(DomainEvent event) {
     Map<String, Object> payload = event.payload();
     return new PastCluster(

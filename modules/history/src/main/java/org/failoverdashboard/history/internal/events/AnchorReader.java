@@ -20,7 +20,7 @@ final class AnchorReader {
    */
   record Anchor(String stream, Link end, long position) {}
 
-  /** One statement, and so one moment: what is let go meanwhile is in both or in neither. */
+  /** A single statement, so that concurrent retention cannot cause a false mismatch. */
   private static final String UNTOLD =
       """
       with told as (

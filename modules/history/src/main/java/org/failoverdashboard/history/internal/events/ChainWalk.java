@@ -85,7 +85,7 @@ public final class ChainWalk {
     Anchor anchor = anchor(stream, retention);
     Walked walked = walked(stream, anchor, end);
     while (walked.broken() != null && !Objects.equals(anchor, anchor(stream, retention))) {
-      // Retention let go of more meanwhile.
+      // Retention deleted more events in the meantime.
       anchor = anchor(stream, retention);
       walked = walked(stream, anchor, end);
     }

@@ -40,7 +40,7 @@ public final class EventAppender {
       values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?::jsonb, ?)\
       """;
 
-  /** Of a stream of which every event was let go it is known where it ended. */
+  /** Falls back to the anchor if retention deleted all events of a stream. */
   private static final String ENDS =
       """
       select wanted.stream, coalesce(last.version, anchor.version) as version,

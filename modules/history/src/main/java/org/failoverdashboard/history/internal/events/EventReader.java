@@ -156,9 +156,9 @@ public final class EventReader {
   }
 
   /**
-   * All of the incidents that were told of between two moments, oldest event first: ids are UUIDv7.
+   * Returns the events of incidents whose UUIDv7 is in the range, oldest first.
    *
-   * @param limit at most of so many incidents, the newest
+   * @param limit the maximum number of incidents, newest first
    */
   public List<StoredEvent> ofIncidentsBegun(Instant from, Instant to, int limit)
       throws SQLException {
@@ -177,8 +177,8 @@ public final class EventReader {
   }
 
   /**
-   * What had happened by then, newest first. Ids are UUIDv7, so that the index of ids leads to the
-   * place; what was told later of a moment before is not among them.
+   * Returns the events recorded up to a time, newest first, using the UUIDv7 index. Events
+   * backdated later are not included.
    */
   public List<StoredEvent> until(Instant at, int limit) throws SQLException {
     return read(

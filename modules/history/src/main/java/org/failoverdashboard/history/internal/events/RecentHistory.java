@@ -49,7 +49,7 @@ public final class RecentHistory {
   /** Adds an event and notifies the listener. The lock preserves the order. */
   public synchronized void add(RecordedEvent event) {
     if (events.containsKey(event.event().id())) {
-      // Recorded here too, and stored with the change that it tells of.
+      // Already recorded here, and stored in the transaction of its change.
       if (event.position() != RecordedEvent.WAITING) {
         written(event);
       }

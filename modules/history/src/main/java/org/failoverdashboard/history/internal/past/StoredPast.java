@@ -51,9 +51,9 @@ public final class StoredPast implements Past {
   private final Time time;
 
   /**
-   * @param regions those of now
-   * @param permits for those who play a time back
-   * @param here this observer's name
+   * @param regions the current regions
+   * @param permits limits concurrent playbacks
+   * @param here this instance's name
    */
   public StoredPast(
       EventReader events,
