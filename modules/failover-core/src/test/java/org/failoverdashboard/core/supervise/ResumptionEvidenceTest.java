@@ -192,7 +192,7 @@ class ResumptionEvidenceTest {
     resume(room.claim());
 
     assertThat(room.servers.log).isEmpty();
-    assertThat(room.told.getLast().reason()).contains("Patroni runs on the standbys");
+    assertThat(room.told.getLast().reason()).contains("Patroni is running on the standbys");
   }
 
   /** Commits waited for nobody, so that a primary that lives on could not be stopped. */

@@ -105,7 +105,7 @@ class SupervisedClusterTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, gamma does not do it", "false, went away in its middle"})
+  @CsvSource({"true, gamma does not do it", "false, became unavailable during the switchover"})
   void retriedRollbackKeepsOnlyItsOwnReason(boolean same, String reason)
       throws InterruptedException {
     room.servers.down.clear();

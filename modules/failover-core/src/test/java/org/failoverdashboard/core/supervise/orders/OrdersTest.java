@@ -243,7 +243,8 @@ class OrdersTest {
 
     assertThat(room.records.log).containsExactly("adopt", "carry out adoption-ordered");
     assertThat(room.servers.log).containsExactly("lift alpha");
-    assertThat(room.told.getFirst().reason()).contains("which rows only beta has is not known");
+    assertThat(room.told.getFirst().reason())
+        .contains("it is unknown which rows exist only on beta");
   }
 
   @Test

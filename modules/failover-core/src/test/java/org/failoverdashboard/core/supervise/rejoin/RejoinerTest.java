@@ -552,7 +552,7 @@ class RejoinerTest {
 
     assertThat(begun).containsExactly("gamma follows beta");
     assertThat(room.records.log).containsExactly("intend to point gamma");
-    assertThat(room.told.getFirst().reason()).contains("its history parts from that of beta");
+    assertThat(room.told.getFirst().reason()).contains("its history diverges from that of beta");
     assertThat(situation.workedOn()).containsExactly(room.seen.node("gamma").id());
 
     room.seen = failedOver().streams("gamma", 1100, 2, "beta");
@@ -570,7 +570,8 @@ class RejoinerTest {
 
     assertThat(room.toldTypes()).containsExactly("node.rejoin_needed");
     assertThat(room.told.getFirst().reason())
-        .contains("gamma must be rebuilt as a standby of beta on host gamma", "its history parts");
+        .contains(
+            "gamma must be rebuilt as a standby of beta on host gamma", "its history diverges");
   }
 
   /** Another observer's failover may have cut it; the others have their turn all the same. */
