@@ -103,7 +103,7 @@ final class FleetObserver implements AutoCloseable {
   Page open(Chromium chromium, String path) {
     Page page = chromium.page(liberty.uri().toString(), Look.LIGHT);
     page.navigate(path);
-    page.getByLabel("Name").fill("admin");
+    page.getByLabel("Username").fill("admin");
     page.getByLabel("Password").fill(adminPassword);
     page.locator("button[type=submit]").click();
     assertThat(page.locator("body.loaded")).isVisible();
