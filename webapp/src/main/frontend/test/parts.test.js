@@ -62,9 +62,9 @@ test("a finding leads to what helps against it, where that can be done here", ()
   const found = [finding("held-elsewhere"), finding("away-from-home", "us"), finding("password-refused", "us"), finding("automatic-failover-off"), finding("no-fsync", "us")];
   const item = { cluster: "orders", ready: false, findings: found };
   assert.deepEqual(links(readiness(item)), [
-    ["Act from here …", "/clusters/orders?do=take-over"],
+    ["Take over …", "/clusters/orders?do=take-over"],
     ["Switch over to us …", "/clusters/orders?do=switchover&node=us"],
-    ["Give us another password …", "/inventory/clusters/orders/nodes/us"],
+    ["Update the password of us …", "/inventory/clusters/orders/nodes/us"],
     ["Change it in the inventory …", "/inventory/clusters/orders"],
   ]);
 });

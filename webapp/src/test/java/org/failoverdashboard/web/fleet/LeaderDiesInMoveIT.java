@@ -62,7 +62,7 @@ final class LeaderDiesInMoveIT extends WholeFleet {
     dialog.locator("[name=reason]").fill("new racks");
     dialog.locator("[type=submit]").click();
     atLeader.waitForURL("**/moves/*");
-    assertThat(atLeader.locator("#badges")).containsText("Held");
+    assertThat(atLeader.locator("#badges")).containsText("Paused");
     holdWhatIsOrdered(false);
     String move = atLeader.url().substring(atLeader.url().indexOf("/moves/"));
     Page page = fleet.observersBut(leader).getFirst().open(chromium, move);
@@ -89,7 +89,7 @@ final class LeaderDiesInMoveIT extends WholeFleet {
   }
 
   private static void assertDone(Page page) {
-    assertThat(page.locator("#badges")).containsText("Done");
+    assertThat(page.locator("#badges")).containsText("Completed");
     Locator orders = page.locator("#clusters tr[data-cluster=" + Fleet.ORDERS + "]");
     assertThat(orders).hasAttribute("data-state", "MOVED");
     assertThat(orders.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));

@@ -114,7 +114,7 @@ final class AlertsPageIT {
       reader.fill("channels", "alerts");
       reader.fill("kinds", "lagg");
       reader.field("add-route").press("Enter");
-      assertThat(reader.find("main")).containsText("lagg is no kind");
+      assertThat(reader.find("main")).containsText("lagg is not an alert kind");
       reader.fill("kinds", "lag, slow");
       reader.fill("escalate_minutes", "15");
       reader.fill("escalate_to", "lead");
@@ -139,7 +139,7 @@ final class AlertsPageIT {
       reader.press("delete");
       reader.fill("kind", "no-such-kind");
       reader.field("preview").press("Enter");
-      assertThat(reader.find("main")).containsText("one of those that docs/alerts.md lists");
+      assertThat(reader.find("main")).containsText("must be an alert kind from docs/alerts.md");
 
       reader.field("channel").selectOption("alerts");
       reader.press("delete");
@@ -160,7 +160,7 @@ final class AlertsPageIT {
       reader.field("save").press("Enter");
       system.orders().primary().orElseThrow().server().killHost();
 
-      awaitThatItGoes(reader, "It answered 500");
+      awaitThatItGoes(reader, "The receiver returned HTTP 500");
       awaitThatItGoes(reader, "No delivery errors");
       assertThat(inbox.letters()).hasSizeGreaterThan(2);
       lookAfter(reader, "orders/failover");

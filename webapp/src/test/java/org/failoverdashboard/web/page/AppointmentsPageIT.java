@@ -68,7 +68,7 @@ final class AppointmentsPageIT extends OneReader {
     page.locator("dialog[data-order=call-off] [type=submit]").click();
     assertThat(shown).hasCount(0);
     reader.open("/clusters/catalog").awaitLive();
-    assertThat(shown).containsText("Called off by admin: no kernel yet");
+    assertThat(shown).containsText("Canceled by admin: no kernel yet");
     assertThat(reader.errors()).isEmpty();
   }
 

@@ -45,7 +45,7 @@ final class EmptyRegionIT {
     Locator dialog = press("evacuate", "new racks " + width);
     assertThat(dialog.locator("tr[data-cluster=shop]")).isVisible();
     assertThat(dialog.locator("tr[data-cluster=alone][data-blocked=true]"))
-        .containsText("nobody to take over");
+        .containsText("no standby to fail over to");
     reader.inspect("region-empty-dialog-" + width);
     page.keyboard().press("Enter");
 
@@ -53,7 +53,8 @@ final class EmptyRegionIT {
     reader.inspect("region-emptying-" + width);
     assertThat(reader.find("#badges")).containsText("Incomplete");
     assertThat(reader.find("#when")).containsText("new racks " + width);
-    assertThat(reader.find("#clusters tr[data-cluster=alone]")).containsText("nobody to take over");
+    assertThat(reader.find("#clusters tr[data-cluster=alone]"))
+        .containsText("no standby to fail over to");
     Locator shop = reader.find("#clusters tr[data-cluster=shop]");
     assertThat(shop).hasAttribute("data-state", "MOVED");
     assertThat(shop.locator("[data-label='Outage']")).containsText(Pattern.compile("\\d m?s"));

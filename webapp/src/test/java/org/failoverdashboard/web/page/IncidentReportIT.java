@@ -41,7 +41,7 @@ final class IncidentReportIT extends OneReaderOfFaults {
     reader.field("due").fill("soon");
     reader.press("add");
     assertThat(reader.find(".field:has([id='form:due']) .ui-message-error"))
-        .containsText("must be a day such as");
+        .containsText("must be a date such as");
     reader.field("due").fill("2026-12-24");
     reader.field("owner").fill("bob");
     reader.press("add");

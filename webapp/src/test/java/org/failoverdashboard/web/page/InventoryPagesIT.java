@@ -179,7 +179,7 @@ final class InventoryPagesIT extends OneReader {
     reader.open("/inventory/import");
     reader.fill("document", "Grappe;Serveur\nbilling;db1\n");
     reader.press("write");
-    assertThat(page.locator("main")).containsText("it needs cluster and host");
+    assertThat(page.locator("main")).containsText("needs the columns cluster and host");
 
     reader.open("/inventory/import");
     reader.fill(
@@ -226,7 +226,7 @@ final class InventoryPagesIT extends OneReader {
     reader.fill("name", "found");
     reader.press("find");
     assertThat(page.locator("main h2:text-is('Found: found')")).isVisible();
-    assertThat(page.locator("main .found")).not().containsText("could not be created");
+    assertThat(page.locator("main .found")).not().containsText("Creating the cluster would fail");
     assertThat(page.locator("main table")).containsText(standby.name());
     reader.press("create");
     page.waitForURL("**/inventory" + FOUND);

@@ -53,7 +53,7 @@ final class OnCallIT extends OneReaderOfFaults {
       banner.locator("[data-key=act]").click();
 
       Locator dialog = dialog("failover");
-      assertThat(dialog).containsText("two primaries");
+      assertThat(dialog).containsText("split brain");
       everywhere("on-call-silent", dialog.locator("[name=override]"));
       dialog.locator("[name=override]").check();
       assertThat(dialog).containsText("Ready to run");
@@ -96,7 +96,7 @@ final class OnCallIT extends OneReaderOfFaults {
       assertThat(dialog("switchover")).containsText("Start " + standbys.getFirst().name());
       dialog("switchover").locator("[data-do=commit-alone]").click();
       Locator dialog = dialog("commit-alone");
-      assertThat(dialog).containsText("is lost if it dies before a standby streams again");
+      assertThat(dialog).containsText("are lost if it fails before a standby is streaming again");
       dialog.locator("[name=reason]").fill("shops have to sell");
       everywhere("on-call-alone", dialog.locator("[data-do=order]"));
       dialog.locator("[data-do=order]").click();
@@ -181,7 +181,7 @@ final class OnCallIT extends OneReaderOfFaults {
       reader.signIn("/").awaitLive();
       Locator state = reader.find("tr[data-cluster=far] [data-label=State]");
       assertThat(state).hasText("Cannot fail over");
-      assertThat(state).hasAttribute("title", "far-1 takes writes, and has no standby");
+      assertThat(state).hasAttribute("title", "far-1 accepts writes and has no standby");
       everywhere("on-call-alone-from-the-start", state.locator(".badge"));
     } finally {
       client.postYaml(IMPORT + "&prune=true", before);
@@ -214,7 +214,7 @@ final class OnCallIT extends OneReaderOfFaults {
     assertThat(system.program().client().send("POST", path, anew).status()).isEqualTo(200);
 
     assertThat(notice).hasCount(0);
-    assertThat(reader.find("#events")).containsText("the time that admin gave it is over");
+    assertThat(reader.find("#events")).containsText("the duration set by admin has expired");
     assertThat(reader.errors()).isEmpty();
   }
 

@@ -178,7 +178,7 @@ final class OrderDialogsIT extends OneReaderOfFaults {
     assertThat(system.program().client().send("POST", path, aWhile).status()).isEqualTo(200);
     assertThat(row(node)).hasAttribute("data-state", "MAINTENANCE");
     assertThat(row(node)).hasAttribute("data-state", "STREAMING");
-    assertThat(reader.find("#events")).containsText("the time that admin gave it is over");
+    assertThat(reader.find("#events")).containsText("the duration set by admin has expired");
     assertThat(reader.errors()).isEmpty();
   }
 

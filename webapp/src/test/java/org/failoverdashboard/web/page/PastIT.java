@@ -172,7 +172,7 @@ final class PastIT {
     assertThat(reader().find("#past-notice")).containsText("Europe/Berlin");
     assertThat(reader().find("#badges")).containsText("Primary down");
     assertThat(reader().find("#actions button")).hasCount(0);
-    assertThat(reader().find("#what-if")).isHidden();
+    assertThat(reader().find("#what-if-details")).isHidden();
     reader().inspect("cluster-past");
     reader().find(".branches a").first().click();
     assertThat(reader().page()).hasURL(Pattern.compile(".*/regions/.*at=.*"));
@@ -200,7 +200,7 @@ final class PastIT {
     assertThat(reader().find("#past-wrong")).hasText("This time is in the future.");
     reader().find("#past-moment").fill("2001-01-01T00:00:01");
     reader().find("#past [type=submit]").click();
-    assertThat(reader().find("#past-notice")).containsText("lies before what is remembered");
+    assertThat(reader().find("#past-notice")).containsText("is before the stored history");
     assertThat(reader().violations()).isEmpty();
     reader().open("/?at=yesterday");
     assertThat(reader().find("#past-notice")).containsText("must be a time");
@@ -210,14 +210,14 @@ final class PastIT {
   void invalidHistoryRequestReturnsProblem() {
     String future = system.time().now().plusSeconds(3_600).toString();
 
-    assertThat(refusal("/status?as_of=" + future)).contains("lies in the future");
+    assertThat(refusal("/status?as_of=" + future)).contains("is in the future");
     assertThat(refusal("/status?as_of=yesterday")).contains("must be a time");
     assertThat(refusal("/status?as_of=2001-01-01T00:00:00Z")).contains("begins at");
     assertThat(refusal("/clusters/catalog/status?as_of=" + future)).contains("future");
     assertThat(refusal("/clusters/nobody/status?as_of=" + begun)).contains("nobody");
     String range = "/clusters/catalog/playback?";
     assertThat(refusal(range)).contains("is required");
-    assertThat(refusal(range + "from=" + begun + "&to=" + begun)).contains("holds nothing");
+    assertThat(refusal(range + "from=" + begun + "&to=" + begun)).contains("must be before `to`");
     assertThat(refusal(range + "from=" + begun.minusSeconds(90_000) + "&to=" + begun))
         .contains("24 hours");
     assertThat(refusal(range + "from=2001-01-01T00:00:00Z&to=2001-01-01T01:00:00Z"))
@@ -278,7 +278,7 @@ final class PastIT {
     assertThat(client.send("POST", path, "{" + policy).body().toString()).contains("is required");
     String reversed = "{\"from\": \"%s\", \"to\": \"%s\", ".formatted(begun, begun.minusSeconds(1));
     assertThat(client.send("POST", path, reversed + policy).body().toString())
-        .contains("holds nothing");
+        .contains("must be before `to`");
     assertThat(client.send("POST", "/api/v1/clusters/nobody/redecide", "{" + policy).status())
         .isEqualTo(404);
   }

@@ -58,11 +58,11 @@ final class RolesInPagesIT extends OneReader {
   /** The page that was open finds out by itself, says so, and is there again afterwards. */
   private void isSentAwayAndBack(Reader other) {
     other.page().waitForURL("**/login.xhtml**");
-    assertThat(other.find("#ended")).containsText("Your session is over");
+    assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
     assertThat(other.violations()).isEmpty();
     other.screenshot("session-over");
     other.open("/");
-    assertThat(other.find("#ended")).containsText("Your session is over");
+    assertThat(other.find("#ended")).containsText("Your session has expired or was revoked");
     other.page().goBack();
     other.fillIn("admin", system.program().program().adminPassword());
     other.page().waitForURL("**/clusters/orders");
@@ -132,7 +132,7 @@ final class RolesInPagesIT extends OneReader {
     seen.locator("[id='form:again']").fill(OWN);
     seen.locator("[id='form:change']").click();
     seen.waitForURL("**/login.xhtml**");
-    assertThat(seen.locator("#ended")).containsText("Your password is changed");
+    assertThat(seen.locator("#ended")).containsText("Your password was changed");
     other.fillIn("page.viewer", OWN);
 
     other.open("/clusters/orders").awaitLive();
@@ -141,7 +141,7 @@ final class RolesInPagesIT extends OneReader {
     assertThat(seen.locator("nav")).not().containsText("Simulate");
     assertThat(seen.locator("nav")).not().containsText("Access");
     assertThat(seen.navigate("/simulate").status()).isEqualTo(403);
-    assertThat(seen.locator("h1")).containsText("You may not do this");
+    assertThat(seen.locator("h1")).containsText("Access denied");
     assertThat(other.violations()).isEmpty();
     assertThat(other.errors()).isEmpty();
   }

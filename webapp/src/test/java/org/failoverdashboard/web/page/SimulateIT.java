@@ -155,7 +155,7 @@ final class SimulateIT {
       press();
 
       assertThat(running()).hasAttribute("data-real", "false");
-      assertThat(running()).containsText("it is only shown, and nothing is acted on");
+      assertThat(running()).containsText("it is only displayed and triggers no action");
       reader.open("/clusters/far").awaitLive();
       assertThat(reader.find("#nodes-table tr[data-node='far-1']"))
           .containsText("Simulated outage");

@@ -53,8 +53,8 @@ final class StormBrakePageIT extends OneReader {
   void isShownOnEveryPageAndReleasedWithAReason() {
     reader.signIn("/audit").awaitLive();
     Locator notice = reader.find("#notices [data-key=storm_brake]");
-    assertThat(notice).containsText("of 5 clusters fail together");
-    assertThat(notice).containsText("No automatic failover");
+    assertThat(notice).containsText("of 5 clusters are failing at once");
+    assertThat(notice).containsText("Automatic failover is blocked");
     reader.screenshot("storm-brake");
 
     notice.locator("button").click();

@@ -136,7 +136,7 @@ final class TagsIT extends OneReader {
     }
     reader.fill("tags", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q");
     reader.press("save");
-    assertThat(reader.message("tags")).containsText("must be at most 16, were 17");
+    assertThat(reader.message("tags")).containsText("must have at most 16 entries, but has 17");
     assertThat(reader.errors()).isEmpty();
   }
 

@@ -137,10 +137,11 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
     assertThat(row(standby).locator("[data-label='Delay']"))
         .hasText(Pattern.compile("[\\d.]+ m?s"));
 
+    reader.find("#what-if-details summary").click();
     assertThat(reader.find("#what-if [data-outcome='FAIL_OVER']"))
-        .containsText("would be promoted");
+        .containsText("Best candidate: orders-");
     assertThat(reader.find("#what-if [data-key='risk']")).containsText("nothing");
-    assertThat(reader.find("#what-if")).containsText("Candidates, the best first");
+    assertThat(reader.find("#what-if")).containsText("Candidates (best first)");
     assertThat(reader.find("#policy [data-key='max_loss_bytes']")).containsText("16 MB");
     assertThat(reader.find("#policy [data-key='cool_down_ms']")).containsText("0 ms");
     assertThat(reader.errors()).isEmpty();
@@ -186,21 +187,21 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
     assertThat(orders).containsText("its primary");
     assertThat(orders.locator("[data-label='Promoted']")).containsText("orders-");
     assertThat(orders.locator("[data-label='Promoted']")).not().hasText(primary.name());
-    assertThat(orders.locator("[data-label='At risk']")).hasText("0 B");
+    assertThat(orders.locator("[data-label='Data at risk']")).hasText("0 B");
     assertThat(orders.locator("[data-label='Blocked by']")).hasText("nothing");
 
     reader.open("/regions/" + RunningSystem.HOME).awaitLive();
-    assertThat(reader.find("#parts-there")).containsText("nobody would replace a lost primary");
+    assertThat(reader.find("#parts-there")).containsText("no failover would start");
     assertThat(reader.find("#parts-there")).containsText("Redis");
     assertThat(reader.find("#parts-there")).not().containsText("control database");
 
     reader.open("/readiness").awaitLive();
     Locator region = reader.find("#regions tr[data-region='" + primary.region() + "']");
-    assertThat(region.locator("[data-label='Replaced']")).not().hasText("0");
-    assertThat(region.locator("[data-label='Need somebody']")).not().containsText("orders");
+    assertThat(region.locator("[data-label='Automatic failovers']")).not().hasText("0");
+    assertThat(region.locator("[data-label='Action required']")).not().containsText("orders");
     JsonNode fleet = system.program().client().get("/api/v1/readiness");
     assertThat(fleet.path("sentence").asText())
-        .matches("[12] of 2 clusters could be failed over now; \\d needs? you");
+        .matches("[12] of 2 clusters are ready for failover; \\d needs? attention");
     assertThat(fleet.path("items").findValuesAsText("cluster")).contains("orders");
     JsonNode one = system.program().client().get("/api/v1/clusters/orders/readiness");
     assertThat(one.path("ready").asBoolean()).isTrue();
