@@ -140,7 +140,8 @@ final class WhatPagesTellIT extends OneReaderOfFaults {
     reader.find("#what-if-details summary").click();
     assertThat(reader.find("#what-if [data-outcome='FAIL_OVER']"))
         .containsText("Best candidate: orders-");
-    assertThat(reader.find("#what-if [data-key='risk']")).containsText("nothing");
+    assertThat(reader.find("#what-if [data-key='risk']"))
+        .containsText("no acknowledged commit is lost");
     assertThat(reader.find("#what-if")).containsText("Candidates (best first)");
     assertThat(reader.find("#policy [data-key='max_loss_bytes']")).containsText("16 MB");
     assertThat(reader.find("#policy [data-key='cool_down_ms']")).containsText("0 ms");
