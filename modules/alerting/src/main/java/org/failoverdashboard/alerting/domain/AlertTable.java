@@ -314,9 +314,9 @@ public final class AlertTable {
               CRITICAL,
               AT_ONCE,
               "so many clusters fail at once that the mass-failover circuit breaker trips",
-              "the circuit breaker is reset",
+              "the circuit breaker is released",
               "Failed primaries are not being replaced. First check the network of the"
-                  + " Failover Dashboard instances. If the failures are real, reset the"
+                  + " Failover Dashboard instances. If the failures are real, release the"
                   + " circuit breaker on the overview.",
               seen ->
                   Stream.ofNullable(seen.storm())
