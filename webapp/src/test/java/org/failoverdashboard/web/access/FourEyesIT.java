@@ -100,7 +100,7 @@ final class FourEyesIT {
 
   private static void theSamePersonApprovesNothing(String id) throws Exception {
     String agreed = "{\"reason\":\"I am sure\",\"bytes_at_risk\":1000000000}";
-    assertThat(approve(ann, id, agreed).body()).contains("another person has to approve it");
+    assertThat(approve(ann, id, agreed).body()).contains("another user must approve it");
     JsonNode made =
         body(
             staff

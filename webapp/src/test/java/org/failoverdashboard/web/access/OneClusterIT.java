@@ -120,7 +120,7 @@ final class OneClusterIT {
     String order = "{\"reason\":\"Seen by all\",\"dry_run\":true,\"target\":\"%s\"}";
     String switchover = "/clusters/orders/switchover";
     assertThat(operator.rest("POST", switchover, order.formatted("catalog")).body())
-        .contains("is no node of orders")
+        .contains("is not a node of orders")
         .isEqualTo(operator.rest("POST", switchover, order.formatted("no-such")).body());
     assertThat(viewer.rest("GET", "/events?stream=access", "").body())
         .isEqualTo(

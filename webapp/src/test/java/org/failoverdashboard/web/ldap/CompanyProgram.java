@@ -30,7 +30,7 @@ final class CompanyProgram implements AutoCloseable {
     CompanyDirectory people = CompanyDirectory.start(authority.sign("directory", "dns:localhost"));
     Map<String, String> environment = people.environment(authority);
     environment.put("FAILOVER_LDAP_ROLES", "ldap-dba=operator; ldap-team=operator:ordesr");
-    environment.put("FAILOVER_UNREAD_SETTINGS", "There is no setting FAILOVER_NODE_TLS");
+    environment.put("FAILOVER_UNREAD_SETTINGS", "Unknown setting FAILOVER_NODE_TLS");
     return new CompanyProgram(
         started(directory.resolve("program"), environment), people, directory);
   }

@@ -296,7 +296,7 @@ final class LdapIT {
         .contains(">ldap-dba<", "FAILOVER_LDAP_ROLES, group ldap-team: There is no cluster called");
     assertThat(Files.readString(company.program().liberty().log()))
         .contains("group ldap-team: There is no cluster called ordesr.")
-        .contains("There is no setting FAILOVER_NODE_TLS");
+        .contains("Unknown setting FAILOVER_NODE_TLS");
     HttpResponse<String> created =
         rest(
             "POST",
