@@ -56,11 +56,15 @@ function help({ check, node }, cluster, forms) {
 
 const way = (to, word) => h("div", null, h("a", { class: "button", href: to }, word));
 
+/** A blocked standby does not prevent a failover to another one. */
+const severityLook = (severity, node) =>
+  node && severity === "FORBIDS_BOTH" ? { ...SEVERITY.FORBIDS_BOTH, word: "Blocks promotion" } : (SEVERITY[severity] ?? SEVERITY.WORTH_KNOWING);
+
 const finding = ({ check, severity, node, consequence, remedy, statement }, helps) =>
   h(
     "li",
     { "data-key": `${check} ${node ?? ""}`, "data-check": check },
-    h("p", null, badge(SEVERITY[severity] ?? SEVERITY.WORTH_KNOWING), " ", node && h("b", null, `${node}: `), consequence),
+    h("p", null, badge(severityLook(severity, node)), " ", node && !consequence.startsWith(`${node} `) && h("b", null, `${node}: `), consequence),
     h("p", { class: "quiet" }, remedy),
     statement && h("div", { class: "statement" }, h("code", null, statement), h("button", { type: "button", class: "button", "data-do": "copy", title: node ? `To run on ${node}` : null }, "Copy")),
     helps,

@@ -70,7 +70,7 @@ export function explained({ decision, estimate, why_first: why, acts_in_ms: acts
     ...(list(actsIn ? "Delayed by" : "Blocked by", decision.vetoes, veto) || []),
     ...(list("Candidates (best first)", decision.candidates, candidate) || []),
     why && h("p", { class: "quiet", "data-key": "why-first" }, h("b", null, decision.would_promote), ` ranks first. ${why}`),
-    ...(list("Voting instances", decision.votes, ({ observer }) => observer) || []),
+    ...((decision.votes.length > 1 && list("Voting instances", decision.votes, ({ observer }) => observer)) || []),
   ];
 }
 

@@ -197,7 +197,10 @@ final class ControlChecks {
   }
 
   private static Hit refusal(Inspection server) {
-    return Hit.on(server, "", server.refusal() == null ? "" : server.refusal().message());
+    return Hit.on(
+        server,
+        "",
+        server.refusal() == null ? "" : server.refusal().message().replaceFirst("\\.$", ""));
   }
 
   /** Privileges replicate to the standbys, so a missing one is reported once for the cluster. */

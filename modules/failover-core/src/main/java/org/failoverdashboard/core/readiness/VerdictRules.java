@@ -47,11 +47,15 @@ public final class VerdictRules {
     Snapshot crashed = now.ifPrimaryDied();
     Optional<Duration> delay = RuleTable.failsOverIn(crashed, predicted);
     Optional<String> blocker = firstBlocker(readiness);
-    if (blocker.isPresent()) {
+    boolean refused =
+        predicted.first().isEmpty()
+            || (predicted.outcome() != Outcome.FAIL_OVER && delay.isEmpty());
+    // A finding about the time after a failover must not hide that none would start.
+    if (blocker.isPresent()
+        && (!refused || readiness.unmet().getFirst().severity().forbidsFailover())) {
       return new FailoverVerdict(FailoverState.NOT_READY, blocker.get());
     }
-    if (predicted.first().isEmpty()
-        || (predicted.outcome() != Outcome.FAIL_OVER && delay.isEmpty())) {
+    if (refused) {
       return new FailoverVerdict(
           FailoverState.NOT_READY,
           "Automatic failover would be refused: " + RuleTable.lasting(crashed, predicted).reason());

@@ -117,4 +117,15 @@ class VerdictRulesTest {
     assertThat(ready.state()).isEqualTo(FailoverState.READY);
     assertThat(ready.actsInMs()).isEqualTo(10_000);
   }
+
+  @Test
+  void refusalIsReportedBeforeFindingAboutBlockedWrites() {
+    Readiness checks =
+        new Answers(TestCluster.healthy())
+            .set("beta", "synchronous_standby_names", "ANY 2 (alpha, gamma)")
+            .readiness();
+    assertThat(verdict(TestCluster.healthy(), checks).reason()).contains("writes would block");
+    assertThat(verdict(TestCluster.healthy().paused(), checks).reason())
+        .contains("refused", "paused");
+  }
 }
