@@ -129,6 +129,10 @@ final class AddOutput {
             .filter(finding -> severity(finding).forbidsFailover())
             .map(finding -> finding.path("check").asText())
             .toList();
+    // The verdict can be newer than the findings. Older servers do not send one.
+    if (forbidding.isEmpty() && readiness.has("verdict")) {
+      return cluster + " is not ready for failover: " + readiness.at("/verdict/reason").asText();
+    }
     if (forbidding.isEmpty()) {
       return cluster
           + " would fail over, but commits would then block. Fix the problems listed above.";

@@ -22,7 +22,9 @@ class HistoryGapTest {
   void reportsGapUntilOneHourAfterLastLoss() {
     assertThat(lost.look(0, 1_200, NOW))
         .hasValueSatisfying(told ->
-            assertThat(told.reason()).contains("gap: 1,200 samples were lost").contains("12:00:00Z"));
+            assertThat(told.reason())
+                .contains("gap: 1,200 samples were lost")
+                .contains("12:00:00Z"));
     lost.look(3, 1_200, NOW.plus(HOUR));
 
     assertThat(lost.look(3, 1_200, NOW.plus(HOUR).plusSeconds(3_599)))
