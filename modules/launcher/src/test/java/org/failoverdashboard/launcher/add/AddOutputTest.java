@@ -43,7 +43,7 @@ class AddOutputTest {
   @Test
   void printsStatementAndNodeForEachFinding() throws JsonProcessingException {
     assertThat(report("true", WATERMARK))
-        .contains("makes the way back long: A copy.", "In psql on a:\n    ALTER SYSTEM SET wal")
+        .contains("delays rejoin: A copy.", "In psql on a:\n    ALTER SYSTEM SET wal")
         .endsWith("billing could be failed over now.");
   }
 
