@@ -1,5 +1,6 @@
 package org.failoverdashboard.alerting.domain;
 
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.alerting.domain.Fleets.cluster;
 import static org.failoverdashboard.alerting.domain.Fleets.incident;
@@ -81,6 +82,9 @@ class AlertTableTest {
     return Stream.of(
         new Case("all is well", seen(WELL), Map.of()),
         new Case("nothing is watched", seen(), Map.of()),
+new Case("the grace period of a restart", seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(29)))), Map.of()),
+new Case("the primary returned without its data", seen(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)), Map.of("orders/primary-lacks-data", "What was seen")),
+new Case("the primary is not probed", seen(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)), Map.of("orders/not-monitored", "What was seen")),
         new Case(
             "suspected only",
             seen(with(dead, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),
@@ -278,7 +282,7 @@ class AlertTableTest {
                 "observer two/observer-lost",
                 "Failover Dashboard instance two is unresponsive",
                 "fleet/storm-brake",
-                "The mass-failover circuit breaker has suspended automatic failover: 4 of 5 clusters fail together, everywhere",
+                "The mass-failover circuit breaker has suspended automatic failover: 4 of 5 clusters are failing at once, everywhere",
                 "channel pager/not-told",
                 "Delivery to channel pager is failing. The receiver returned HTTP 401",
                 "fleet/redis-away",

@@ -1,5 +1,10 @@
 package org.failoverdashboard.monitoring.internal;
 
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.failoverdashboard.embedded.PostgresServer;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -75,15 +80,36 @@ class MonitorsIT {
     assertThat(connector.salted().size()).isEqualTo(1);
   }
 
-  /** No periodic warm-up runs here. The two sessions are the probe and the control connection. */
+  /** No periodic warm-up runs here. The sessions are the two probes and the control connection. */
   @Test
   void reopensControlConnectionAfterStandbyRestart() {
     watched.standby().server().restart();
 
-    watched.await(_ -> ownSessions(watched.standby()) == 2);
+    watched.await(_ -> ownSessions(watched.standby()) == 3);
   }
 
-  private static long ownSessions(LabNode node) {
+  @ParameterizedTest @EnumSource(PostgresServer.StopMode.class)
+void distinguishesAnOrderlyShutdownFromACrash(PostgresServer.StopMode mode) {
+watched.monitors.warm();
+watched.await(_ -> ownSessions(watched.primary()) >= 2);
+long stopped = watched.now();
+watched.primary().server().stop(mode);
+watched.awaitDiagnosis(Kind.PRIMARY_DEAD, stopped);
+
+assertThat(primaryFailure().kind().meaning()).isEqualTo(FailureKind.Meaning.DEAD_AT_ONCE);
+assertThat(primaryFailure().shutdownNanos() != null).isEqualTo(mode != PostgresServer.StopMode.IMMEDIATE);
+assertThat(watched.primary().server().dataDirectory().resolve("postmaster.pid")).doesNotExist(); }
+
+@Test void resetConnectionsDoNotProveThatThePrimaryStopped() {
+long cut = watched.now();
+watched.primary().clientProxy().fault(LinkFault.CUT);
+watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cut);
+
+assertThat(primaryFailure().kind()).isEqualTo(FailureKind.BLOCKED); }
+
+private ProbeResult.Failed primaryFailure() { return watched.monitors.all().getFirst().observations().primary().orElseThrow().failure().orElseThrow(); }
+
+private static long ownSessions(LabNode node) {
     String own =
         "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
     return SqlClient.on(node).number(own);
