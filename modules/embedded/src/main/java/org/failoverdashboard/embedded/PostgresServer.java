@@ -29,8 +29,8 @@ public final class PostgresServer implements AutoCloseable {
 
   /** How a server is asked to stop. */
   public enum StopMode {
-/** Refuses new connections and waits for all sessions to end. */
-SMART(Signal.TERM),
+    /** Refuses new connections and waits for all sessions to end. */
+    SMART(Signal.TERM),
     /** Ends the sessions and writes everything; standbys get all WAL first. */
     FAST(Signal.INT),
     /** As a crash, but in order. */

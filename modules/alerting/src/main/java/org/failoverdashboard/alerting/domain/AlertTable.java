@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.domain;
 
-import org.failoverdashboard.regions.api.policy.Policy;
 import static org.failoverdashboard.alerting.api.Severity.CRITICAL;
 import static org.failoverdashboard.alerting.api.Severity.WARNING;
 
@@ -32,6 +31,7 @@ import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
+import org.failoverdashboard.regions.api.policy.Policy;
 import org.failoverdashboard.regions.api.text.Amounts;
 import org.jspecify.annotations.Nullable;
 
@@ -165,13 +165,30 @@ public final class AlertTable {
                   incident ->
                       "Failover is blocked (%s): %s"
                           .formatted(whoActs(incident), incident.phases().getLast().reason()))),
-          new AlertKind("primary-lacks-data", CRITICAL, AT_ONCE, "a primary was started with an empty or outdated data directory", "a standby is promoted, or the primary returns with its data",
-"Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
-clusters(watched -> Optional.of(watched).filter(it -> it.view().primaryLacksData()).map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
-new AlertKind("not-monitored", CRITICAL, ONE_MINUTE, "there is no current probe result for a cluster's primary", "the primary is probed again",
-"No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
-clusters(watched -> Optional.of(watched).filter(it -> it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty()).map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
-new AlertKind(
+          new AlertKind(
+              "primary-lacks-data",
+              CRITICAL,
+              AT_ONCE,
+              "a primary was started with an empty or outdated data directory",
+              "a standby is promoted, or the primary returns with its data",
+              "Clients are not routed to it. Attach the right volume, or fail over. If you restored it on purpose, put its standbys in maintenance and rebuild them.",
+              clusters(watched ->
+                  Optional.of(watched)
+                      .filter(it -> it.view().primaryLacksData())
+                      .map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
+          new AlertKind(
+              "not-monitored",
+              CRITICAL,
+              ONE_MINUTE,
+              "there is no current probe result for a cluster's primary",
+              "the primary is probed again",
+              "No failover can start. Check that the nodes are reachable, and look for monitoring errors in the log of this instance.",
+              clusters(watched ->
+                  Optional.of(watched)
+                      .filter(it ->
+                          it.diagnosis() == Diagnosis.Kind.UNKNOWN && !it.view().nodes().isEmpty())
+                      .map(it -> it.hit(sentence(it.view().diagnosis().evidence()))))),
+          new AlertKind(
               "not-replaced",
               CRITICAL,
               ONE_MINUTE,
@@ -593,11 +610,14 @@ new AlertKind(
   }
 
   /** A planned restart within the default grace period must not page an operator. */
-private static boolean waitsBriefly(Incident blocked) {
-Instant actsAt = blocked.actsAt();
-return actsAt != null && !actsAt.isAfter(blocked.phases().getLast().at().plus(Policy.DEFAULT.shutdownGrace()).plusMillis(500)); }
+  private static boolean waitsBriefly(Incident blocked) {
+    Instant actsAt = blocked.actsAt();
+    return actsAt != null
+        && !actsAt.isAfter(
+            blocked.phases().getLast().at().plus(Policy.DEFAULT.shutdownGrace()).plusMillis(500));
+  }
 
-private static boolean isOpen(Incident incident) {
+  private static boolean isOpen(Incident incident) {
     return incident.state() == Incident.State.RUNNING || incident.state() == Incident.State.BLOCKED;
   }
 

@@ -1,6 +1,5 @@
 package org.failoverdashboard.alerting.domain;
 
-import org.failoverdashboard.monitoring.api.views.NodeState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.failoverdashboard.alerting.domain.Fleets.cluster;
 import static org.failoverdashboard.alerting.domain.Fleets.incident;
@@ -46,6 +45,7 @@ import org.failoverdashboard.history.api.charts.Charts.Usual;
 import org.failoverdashboard.history.api.incidents.Incident;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis;
 import org.failoverdashboard.monitoring.api.views.ClusterView;
+import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.jspecify.annotations.Nullable;
@@ -82,9 +82,18 @@ class AlertTableTest {
     return Stream.of(
         new Case("all is well", seen(WELL), Map.of()),
         new Case("nothing is watched", seen(), Map.of()),
-new Case("the grace period of a restart", seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(29)))), Map.of()),
-new Case("the primary returned without its data", seen(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)), Map.of("orders/primary-lacks-data", "What was seen")),
-new Case("the primary is not probed", seen(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)), Map.of("orders/not-monitored", "What was seen")),
+        new Case(
+            "the grace period of a restart",
+            seen(with(dead, actsAt(Fleets.SINCE.plusSeconds(29)))),
+            Map.of()),
+        new Case(
+            "the primary returned without its data",
+            seen(cluster("orders", PRIMARY_DEAD, NodeState.REJECTING, STREAMING)),
+            Map.of("orders/primary-lacks-data", "What was seen")),
+        new Case(
+            "the primary is not probed",
+            seen(cluster("orders", Diagnosis.Kind.UNKNOWN, NodeState.STALE, STREAMING)),
+            Map.of("orders/not-monitored", "What was seen")),
         new Case(
             "suspected only",
             seen(with(dead, incident("orders", Incident.State.RUNNING, null, SUSPECTED))),

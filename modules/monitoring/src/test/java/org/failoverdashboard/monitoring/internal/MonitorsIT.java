@@ -1,10 +1,5 @@
 package org.failoverdashboard.monitoring.internal;
 
-import org.failoverdashboard.monitoring.api.observations.FailureKind;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.failoverdashboard.embedded.PostgresServer;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -16,10 +11,13 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.failoverdashboard.embedded.PostgresServer;
 import org.failoverdashboard.lab.LabNode;
 import org.failoverdashboard.lab.fixture.SqlClient;
 import org.failoverdashboard.lab.network.LinkFault;
 import org.failoverdashboard.monitoring.api.observations.Diagnosis.Kind;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.ProbeResult;
 import org.failoverdashboard.monitoring.api.views.NodeState;
 import org.failoverdashboard.monitoring.api.views.NodeView;
 import org.failoverdashboard.regions.api.inventory.Credentials;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the diagnosis of a real cluster, both healthy and failing. */
 @TestInstance(Lifecycle.PER_CLASS)
@@ -88,28 +88,43 @@ class MonitorsIT {
     watched.await(_ -> ownSessions(watched.standby()) == 3);
   }
 
-  @ParameterizedTest @EnumSource(PostgresServer.StopMode.class)
-void distinguishesAnOrderlyShutdownFromACrash(PostgresServer.StopMode mode) {
-watched.monitors.warm();
-watched.await(_ -> ownSessions(watched.primary()) >= 2);
-long stopped = watched.now();
-watched.primary().server().stop(mode);
-watched.awaitDiagnosis(Kind.PRIMARY_DEAD, stopped);
+  @ParameterizedTest
+  @EnumSource(PostgresServer.StopMode.class)
+  void distinguishesAnOrderlyShutdownFromACrash(PostgresServer.StopMode mode) {
+    watched.monitors.warm();
+    watched.await(_ -> ownSessions(watched.primary()) >= 2);
+    long stopped = watched.now();
+    watched.primary().server().stop(mode);
+    watched.awaitDiagnosis(Kind.PRIMARY_DEAD, stopped);
 
-assertThat(primaryFailure().kind().meaning()).isEqualTo(FailureKind.Meaning.DEAD_AT_ONCE);
-assertThat(primaryFailure().shutdownNanos() != null).isEqualTo(mode != PostgresServer.StopMode.IMMEDIATE);
-assertThat(watched.primary().server().dataDirectory().resolve("postmaster.pid")).doesNotExist(); }
+    assertThat(primaryFailure().kind().meaning()).isEqualTo(FailureKind.Meaning.DEAD_AT_ONCE);
+    assertThat(primaryFailure().shutdownNanos() != null)
+        .isEqualTo(mode != PostgresServer.StopMode.IMMEDIATE);
+    assertThat(watched.primary().server().dataDirectory().resolve("postmaster.pid")).doesNotExist();
+  }
 
-@Test void resetConnectionsDoNotProveThatThePrimaryStopped() {
-long cut = watched.now();
-watched.primary().clientProxy().fault(LinkFault.CUT);
-watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cut);
+  @Test
+  void resetConnectionsDoNotProveThatThePrimaryStopped() {
+    long cut = watched.now();
+    watched.primary().clientProxy().fault(LinkFault.CUT);
+    watched.awaitDiagnosis(Kind.PRIMARY_UNREACHABLE, cut);
 
-assertThat(primaryFailure().kind()).isEqualTo(FailureKind.BLOCKED); }
+    assertThat(primaryFailure().kind()).isEqualTo(FailureKind.BLOCKED);
+  }
 
-private ProbeResult.Failed primaryFailure() { return watched.monitors.all().getFirst().observations().primary().orElseThrow().failure().orElseThrow(); }
+  private ProbeResult.Failed primaryFailure() {
+    return watched
+        .monitors
+        .all()
+        .getFirst()
+        .observations()
+        .primary()
+        .orElseThrow()
+        .failure()
+        .orElseThrow();
+  }
 
-private static long ownSessions(LabNode node) {
+  private static long ownSessions(LabNode node) {
     String own =
         "select count(*) from pg_stat_activity where application_name = 'failover-dashboard'";
     return SqlClient.on(node).number(own);

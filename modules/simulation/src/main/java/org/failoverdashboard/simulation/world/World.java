@@ -2,6 +2,7 @@ package org.failoverdashboard.simulation.world;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +17,8 @@ import org.failoverdashboard.core.api.Electorate;
 import org.failoverdashboard.core.api.Step;
 import org.failoverdashboard.core.supervise.orders.PlacedOrder;
 import org.failoverdashboard.core.supervise.rejoin.RejoinAction;
+import org.failoverdashboard.monitoring.api.observations.FailureKind;
+import org.failoverdashboard.monitoring.api.observations.NodeObservations;
 import org.failoverdashboard.regions.api.events.Actor;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.failoverdashboard.regions.api.inventory.Cluster;
@@ -400,7 +403,31 @@ public final class World
 
   /** At the very end: what was acknowledged is there. */
   public void complete() {
-    books.forEach(cluster -> cluster.complete(published(cluster.spec())));
+    books.forEach(cluster -> cluster.complete(dataHolder(cluster)));
+  }
+
+  /**
+   * If the primary lost its volume and every instance rejects it, the most advanced standby holds
+   * the data.
+   */
+  private Server dataHolder(ClusterBooks cluster) {
+    Server primary = published(cluster.spec());
+    boolean rejected =
+        machines.stream()
+            .flatMap(machine -> machine.observer().sees(cluster.spec().cluster().id()).stream())
+            .allMatch(seen ->
+                seen.observations()
+                    .primary()
+                    .flatMap(NodeObservations::failure)
+                    .filter(it -> it.kind() == FailureKind.DATA_MISSING)
+                    .isPresent());
+    return rejected
+        ? cluster.spec().names().stream()
+            .map(this::server)
+            .filter(Server::standby)
+            .max(Comparator.comparing(Server::position))
+            .orElse(primary)
+        : primary;
   }
 
   @Override
