@@ -21,7 +21,7 @@
     <module>modules/history</module>
     <module>modules/alerting</module>
     <module>db-migrations</module>
-    <!-- The longest of all tests first, the others beside it. -->
+    <!-- Its tests take longest, so it starts first and the others run in parallel. -->
     <module>webapp</module>
     <module>modules/fault-tests</module>
     <module>modules/simulation</module>
@@ -55,6 +55,7 @@
     <keycloak.version>26.5.6</keycloak.version>
     <flyway.version>13.12.0</flyway.version>
     <jackson.version>2.22.1</jackson.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <jspecify.version>1.0.0</jspecify.version>
     <embedded.postgres.version>18.6.0</embedded.postgres.version>
     <earlier.postgres.version>17.11.0</earlier.postgres.version>
@@ -70,10 +71,10 @@
     <jsoup.version>1.21.2</jsoup.version>
     <greenmail.version>2.1.9</greenmail.version>
 
-    <!-- Tests tagged so are left out, unless the command line says -DexcludedGroups=. Those tagged "slow" are left out by
-         ./failover test alone, so that Maven runs any of them that it is given by name. -->
+    <!-- Test tags to skip; override with -DexcludedGroups=. Only ./failover test skips "slow", so that Maven can run a
+         slow test by name. -->
     <excludedGroups>long</excludedGroups>
-    <!-- A test that hangs fails after so long, and tells where; all tests of a module are ended after so many seconds. -->
+    <!-- Timeouts for one test (with a thread dump) and for all tests of a module. -->
     <test.limit>5 m</test.limit>
     <tests.limit.seconds>3000</tests.limit.seconds>
     <tests.again>1</tests.again>
@@ -165,6 +166,12 @@
         <version>${project.version}</version>
       </dependency>
 
+      <!-- Arquillian brings an older version, with which commons-compress cannot unpack PostgreSQL. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
@@ -265,7 +272,7 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
-        <!-- Its annotations serve those who compile it. -->
+        <!-- Needed only to compile Caffeine. -->
         <exclusions>
           <exclusion>
             <groupId>com.google.errorprone</groupId>
@@ -365,7 +372,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- What every module has: nullness annotations and the test kit. -->
+  <!-- Every module uses the nullness annotations and the test libraries. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -416,7 +423,7 @@
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
-        <!-- Lists what is in a release, for ./failover package. -->
+        <!-- Generates the bill of materials for ./failover package. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
@@ -432,7 +439,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- Real servers on a loaded machine: the summary names whatever passed only when run again. -->
+            <!-- Real servers can be slow on a busy machine. The summary lists tests that needed a rerun. -->
             <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
             <argLine>--enable-native-access=ALL-UNNAMED</argLine>
             <forkedProcessTimeoutInSeconds>${tests.limit.seconds}</forkedProcessTimeoutInSeconds>
@@ -487,12 +494,12 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <!-- Otherwise each "+" of strings makes classes when it first runs (JEP 280): dozens in the first failover. -->
+            <!-- Otherwise string concatenation generates dozens of classes during the first failover (JEP 280). -->
             <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource,org.junit.jupiter.params.Parameter -XepOpt:NullAway:CustomInitializerAnnotations=org.junit.jupiter.params.BeforeParameterizedClassInvocation -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF</arg>
+            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=org.failoverdashboard -XepOpt:NullAway:ExcludedFieldAnnotations=jakarta.inject.Inject,jakarta.ejb.EJB,jakarta.annotation.Resource,jakarta.persistence.PersistenceContext,jakarta.ws.rs.core.Context,org.jboss.arquillian.test.api.ArquillianResource -XepOpt:NullAway:KnownInitializers=jakarta.annotation.PostConstruct -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:MissingSummary:OFF</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -507,6 +514,21 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <!-- Tests get Error Prone without NullAway: an unexpected null fails the test anyway. -->
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -Xep:MissingSummary:OFF</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

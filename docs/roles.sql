@@ -1,18 +1,18 @@
--- The roles that Failover Dashboard needs on the servers it watches: one to watch, one to act. PostgreSQL 15 or newer;
--- before 15 nobody but a superuser may ALTER SYSTEM, so there only the first is of use.
+-- Creates the roles that Failover Dashboard needs: failover_watch for monitoring and failover_act for failover. Before
+-- PostgreSQL 15 only a superuser can run ALTER SYSTEM, so only failover_watch is useful there.
 --
--- Run it once as a superuser on the primary of each cluster, in the database that the program signs in to (standbys
--- take it over):   psql -X -v ON_ERROR_STOP=1 -f roles.sql postgres
--- and give it to the program's user, who needs neither SUPERUSER nor a database of its own:
+-- Run it once as a superuser on each cluster's primary, in the database that Failover Dashboard connects to:
+--   psql -X -v ON_ERROR_STOP=1 -f roles.sql postgres
+-- Then grant a role to the Failover Dashboard user, which needs neither SUPERUSER nor its own database:
 --
 --   SET password_encryption = 'scram-sha-256';       -- before version 14 MD5 is the default
 --   CREATE ROLE failover LOGIN PASSWORD '...' CONNECTION LIMIT 20;
---   GRANT failover_act TO failover;       -- or failover_watch: then all is shown, and nothing is done
---   ALTER ROLE failover REPLICATION;      -- for replication slots, and to keep old primaries from feeding standbys
+--   GRANT failover_act TO failover;       -- or failover_watch, for monitoring only
+--   ALTER ROLE failover REPLICATION;      -- to manage slots and block streaming from a former primary
 --
--- To keep them from it, the limit has to be at least twice max_wal_senders: half of it stays free for the observers.
+-- Blocking needs a connection limit of at least twice max_wal_senders, because half of it is kept for monitoring.
 
--- Watching: positions, lag, receivers, settings, what a stuck write waits for.
+-- Monitoring: WAL positions, lag, WAL receivers, settings and wait events.
 CREATE ROLE failover_watch NOLOGIN;
 GRANT pg_monitor TO failover_watch;
 GRANT SELECT ON pg_file_settings TO failover_watch;
@@ -20,15 +20,15 @@ GRANT EXECUTE ON FUNCTION pg_show_all_file_settings() TO failover_watch;
 GRANT SELECT ON pg_hba_file_rules TO failover_watch;
 GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO failover_watch;
 
--- From 16 on: a way in while clients hold all connections but those that reserved_connections keeps, such as 10.
+-- PostgreSQL 16 and later: connect through reserved_connections when clients use all other connections.
 DO $$ BEGIN
   IF to_regrole('pg_use_reserved_connections') IS NOT NULL THEN
     GRANT pg_use_reserved_connections TO failover_watch;
   END IF;
 END $$;
 
--- Acting: cutting and repointing standbys, promoting, taking writers away from an old primary, asking a standby for a
--- sign of life. Each setting by its name; no other can be changed.
+-- Failover: detach and repoint standbys, promote, fence a former primary, and request keepalives. Only the listed
+-- parameters can be changed.
 CREATE ROLE failover_act NOLOGIN;
 GRANT failover_watch TO failover_act;
 GRANT pg_signal_backend TO failover_act;
@@ -39,18 +39,16 @@ GRANT ALTER SYSTEM ON PARAMETER
   default_transaction_read_only, wal_receiver_timeout
   TO failover_act;
 
--- What is left out, and what it costs:
--- * Sessions of superusers are not ended: PostgreSQL lets nobody but a superuser do so. A switchover is refused while
---   one is open; a fenced primary keeps it, and what it writes is not acknowledged unless it waits for nobody by its own
---   synchronous_commit.
--- * Roles and databases that turn default_transaction_read_only and synchronous_commit off keep that on a fenced
---   primary, and subscriptions go on there: only a superuser may change them. Their sessions are ended again and again,
---   and the event says what to run.
--- * Slots are made and dropped by roles with REPLICATION, which cannot be inherited, and which lets whoever has it copy
---   the whole server where pg_hba.conf allows a replication connection. Without it slots are left as they are, and a
---   standby that is pointed to a primary without its slot streams without one: what it needs is then kept by
---   wal_keep_size alone, and primary_slot_name has to be set by hand again. And an old primary that comes back feeds a
---   standby that comes back after it, which then has to be rewound or copied.
--- * Where two servers' histories parted is read from pg_wal/*.history by pg_read_file. Whoever may run that reads every
---   file of the server's data directory, password hashes among them. Without it such forks are not recognised. To allow
---   it:  GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO failover_watch;
+-- Privileges that are not granted, and the consequences:
+-- * Only a superuser can terminate superuser sessions. A switchover is refused while one is open. On a fenced primary
+--   the session stays open, and its commits are not acknowledged unless it lowers its own synchronous_commit.
+-- * On a fenced primary, roles and databases that turn off default_transaction_read_only and synchronous_commit keep
+--   those overrides, and subscriptions keep running: only a superuser can change them. Their sessions are terminated
+--   repeatedly, and the event lists the statements to run.
+-- * Managing slots needs the REPLICATION attribute. It cannot be inherited, and it allows copying the whole server if
+--   pg_hba.conf permits a replication connection. Without it, slots are not changed. A repointed standby whose slot is
+--   missing streams without one and relies on wal_keep_size until you set primary_slot_name again. A standby can also
+--   stream from a restarted former primary, and then needs pg_rewind or a base backup.
+-- * Detecting diverged timelines needs pg_read_file for pg_wal/*.history. That function can read every file in the data
+--   directory, including password hashes. To allow it:
+--     GRANT EXECUTE ON FUNCTION pg_read_file(text, bigint, bigint, boolean) TO failover_watch;

@@ -156,7 +156,7 @@
       <groupId>io.openliberty.arquillian</groupId>
       <artifactId>arquillian-liberty-managed-jakarta</artifactId>
       <scope>test</scope>
-      <!-- The interfaces are those of the platform above, which is newer. -->
+      <!-- The Jakarta EE platform above provides newer versions of these APIs. -->
       <exclusions>
         <exclusion>
           <groupId>jakarta.annotation</groupId>
@@ -184,7 +184,7 @@
 
   <properties>
     <maven.test.skip>false</maven.test.skip>
-    <!-- WLP_USER_DIR of whoever starts Liberty; what a running server writes goes elsewhere (WLP_OUTPUT_DIR). -->
+    <!-- Liberty's WLP_USER_DIR. A running server writes only to WLP_OUTPUT_DIR. -->
     <liberty.user>${project.build.directory}/usr</liberty.user>
     <liberty.server>${liberty.user}/servers/failover</liberty.server>
   </properties>
@@ -192,7 +192,7 @@
   <build>
     <finalName>failover</finalName>
     <plugins>
-      <!-- The document is made here rather than by Liberty, whose own is told to everybody without signing in. -->
+      <!-- Generated at build time, because Liberty would serve its own document without authentication. -->
       <plugin>
         <groupId>io.smallrye</groupId>
         <artifactId>smallrye-open-api-maven-plugin</artifactId>
@@ -211,7 +211,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- What the pages run in the browser, see docs/adr/0007-pages-are-bundled-in-the-maven-build.md. -->
+      <!-- Builds and tests the frontend; see docs/adr/0007-pages-are-bundled-in-the-maven-build.md. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>

@@ -64,7 +64,7 @@
       <artifactId>lab</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A real mail server, with the implementation of Jakarta Mail that Liberty has as well. -->
+    <!-- A real mail server, with the same Jakarta Mail implementation as Liberty. -->
     <dependency>
       <groupId>com.icegreen</groupId>
       <artifactId>greenmail</artifactId>

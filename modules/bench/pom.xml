@@ -43,7 +43,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- With what ./failover runs java: beside its classes, so that a checkout may be moved, and be run by others. -->
+      <!-- Copies the class path of ./failover into target/, so that a checkout can be moved or run by another user. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

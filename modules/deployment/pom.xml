@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <!-- A Helm chart, manifests made from it, and what makes a container's image. Java tests them. -->
+  <!-- The Helm chart, the manifests generated from it, the container image, and their tests. -->
   <artifactId>deployment</artifactId>
   <packaging>jar</packaging>
   <name>Failover Dashboard: deployment</name>
@@ -27,7 +27,7 @@
       <artifactId>embedded</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What the chart starts beside each observer. -->
+    <!-- Provides the chart's sidecar. -->
     <dependency>
       <groupId>org.failoverdashboard</groupId>
       <artifactId>launcher</artifactId>

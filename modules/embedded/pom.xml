@@ -61,7 +61,7 @@
     </plugins>
   </build>
 
-  <!-- The PostgreSQL that fits the machine. -->
+  <!-- Selects the PostgreSQL binaries for this platform. -->
   <profiles>
     <profile>
       <id>postgres-linux-amd64</id>

@@ -32,7 +32,7 @@
 
   <profiles>
     <profile>
-      <!-- Changes the core in every way PIT knows, and fails when the tests overlook more than a tenth of it. -->
+      <!-- Mutation testing with PIT. Fails if the tests detect less than 90 % of the mutants. -->
       <id>mutation</id>
       <properties>
         <mutation.threads>2</mutation.threads>
@@ -68,16 +68,16 @@
               </targetTests>
               <mutationThreshold>90</mutationThreshold>
               <threads>${mutation.threads}</threads>
-              <!-- No test sleeps: what takes so much longer, in ms, than ever before loops for ever. A machine that
-                   is busy with other things is late by less, and must not be taken for a test that noticed. -->
+              <!-- No test sleeps, so this many extra milliseconds indicate an endless loop. A lower value would count
+                   delays on a busy machine as detected mutants. -->
               <timeoutConstant>4000</timeoutConstant>
               <jvmArgs>
                 <jvmArg>-XX:+UseSerialGC</jvmArg>
                 <jvmArg>-XX:TieredStopAtLevel=1</jvmArg>
-                <!-- A mutant that fills a list for ever ends here rather than on the whole machine. -->
+                <!-- Stops a mutant that allocates endlessly from exhausting the machine's memory. -->
                 <jvmArg>-Xmx512m</jvmArg>
               </jvmArgs>
-              <!-- Of the pretended servers and records nothing but their absence of effect matters. -->
+              <!-- These stubs have no behavior to test. -->
               <excludedClasses>
                 <param>org.failoverdashboard.core.supervise.Rehearsal$*</param>
               </excludedClasses>

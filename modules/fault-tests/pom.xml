@@ -14,7 +14,7 @@
   <packaging>jar</packaging>
   <name>Failover Dashboard: fault tests</name>
 
-  <!-- Tests only: observers without a container, against real servers behind fault proxies. -->
+  <!-- Tests only: runs instances without Liberty against real servers behind fault proxies. -->
   <dependencies>
     <dependency>
       <groupId>org.failoverdashboard</groupId>
@@ -39,7 +39,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- With what ./failover bench servers runs java. -->
+      <!-- Writes the class path for ./failover bench servers. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -43,7 +43,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- With what ./failover runs java: beside its classes, so that a checkout may be moved, and be run by others. -->
+      <!-- Copies the class path of ./failover into target/, so that a checkout can be moved or run by another user. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -60,8 +60,8 @@
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
-          <!-- An earlier major version, whose data a test has the present one take over. Beside the classes: its resource
-               has the name of the present one's. -->
+          <!-- An earlier major version for the upgrade test. It stays off the class path, because both versions use the
+               same resource name. -->
           <execution>
             <id>earlier-postgres</id>
             <phase>pre-integration-test</phase>

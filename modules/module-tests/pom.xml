@@ -14,8 +14,8 @@
   <packaging>pom</packaging>
   <name>Failover Dashboard: integration tests of modules</name>
 
-  <!-- Runs the integration tests of the modules below where they are, beside those of the web application. In their own modules
-       Maven would let everything that depends on a module wait for its tests. Part of the build with -Papart only. -->
+  <!-- Runs the integration tests of the modules below in parallel with those of the web application. In their own
+       modules they would delay every dependent module. Enabled by -Papart. -->
   <properties>
     <modules>${project.basedir}/..</modules>
   </properties>

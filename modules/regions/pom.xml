@@ -55,7 +55,7 @@
       <resource>
         <directory>src/main/resources</directory>
       </resource>
-      <!-- People run it as a file, and copy it from a page. -->
+      <!-- Shipped as a file, and also shown in the node setup instructions. -->
       <resource>
         <directory>${project.basedir}/../../docs</directory>
         <includes>

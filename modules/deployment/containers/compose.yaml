@@ -1,5 +1,5 @@
-# The program with a real PostgreSQL and Redis, watching a cluster of two. For trying out and development: every password is
-# "development". From the top of a checkout:
+# Runs Failover Dashboard with PostgreSQL, Redis and a monitored two-node cluster. For evaluation and development only:
+# every password is "development". Run it from the repository root:
 #   docker compose -f modules/deployment/containers/compose.yaml up
 # Then open http://localhost:9080 as admin.
 name: failover
@@ -20,7 +20,7 @@ x-program: &program
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # A switchover that is under way is ended first.
+  # Lets a running switchover finish.
   stop_grace_period: 60s
 
 services:
@@ -48,7 +48,7 @@ services:
       FAILOVER_SECRET_KEY: ZGV2ZWxvcG1lbnQgZGV2ZWxvcG1lbnQgZGV2ZWxvcG0=
       FAILOVER_ADMIN_PASSWORD: development
       FAILOVER_METRICS_PASSWORD: development
-      # In the clear, to this machine alone: see the port below.
+      # Unencrypted HTTP. The port is published only on localhost.
       FAILOVER_HTTP_HOST: "*"
     ports: ["127.0.0.1:9080:9080", "127.0.0.1:9443:9443"]
     volumes: ["observer:/data"]
@@ -67,7 +67,7 @@ services:
   billing-iad:
     <<: *postgres
     user: postgres
-    # A copy of the other one, the first time.
+    # Takes a base backup of the primary on the first start.
     entrypoint: [bash, -ec]
     command:
       - |
@@ -79,7 +79,7 @@ services:
     depends_on:
       billing-fra: {condition: service_healthy}
 
-  # Has the program watch the two, and ends.
+  # Adds the cluster to the inventory, then exits.
   watch:
     <<: *program
     network_mode: service:dashboard

@@ -1,4 +1,4 @@
-# For your own CI: looks every night for known weaknesses in the image and its bill of materials, and for misconfigurations.
+# A nightly workflow that scans the image and its bill of materials for vulnerabilities and misconfigurations.
 # Copy it to .github/workflows.
 name: Scan
 on:
@@ -7,7 +7,7 @@ on:
 permissions:
   contents: read
 env:
-  # Tags of scanners have been replaced by malicious ones: name a digest here, and give this job no secrets.
+  # Scanner image tags have been compromised before. Pin a digest here, and give this job no secrets.
   TRIVY: aquasec/trivy:0.69.3
   SEVERITY: HIGH,CRITICAL
 jobs:

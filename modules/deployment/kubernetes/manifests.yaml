@@ -35,7 +35,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 spec:
   maxUnavailable: 1
-  # One that cannot answer anyway keeps no host from being emptied.
+  # An unhealthy pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
@@ -68,7 +68,7 @@ spec:
       targetPort: agent
 ---
 # Source: failover-dashboard/templates/network.yaml
-# Gives each observer a name of its own.
+# Gives each instance its own DNS name.
 apiVersion: v1
 kind: Service
 metadata:
@@ -103,9 +103,9 @@ metadata:
 spec:
   replicas: 3
   serviceName: failover-observers
-  # None waits for another: while the control database is away all of them may be restarted.
+  # Pods start independently, so that all can restart while the control database is unavailable.
   podManagementPolicy: Parallel
-  # An update goes on when the observer before has looked at the clusters for a while.
+  # A rolling update continues after the previous instance has monitored the clusters for this long.
   minReadySeconds: 15
   selector:
     matchLabels:
@@ -120,7 +120,7 @@ spec:
         app.kubernetes.io/managed-by: Helm
     spec:
       automountServiceAccountToken: false
-      # Kubernetes would name its services in variables such as FAILOVER_PORT, which are no settings.
+      # Service links would add variables such as FAILOVER_PORT, which are not settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -180,8 +180,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Up from when the inventory was read: this observer answers from memory. /health/ready asks the control database
-          # and Redis besides, and would take out all observers at once when one of these is away.
+          # Passes once the inventory is loaded, because the instance then responds from memory. /health/ready also
+          # checks the control database and Redis, so an outage of either would remove all instances at once.
           readinessProbe:
             httpGet: {path: /health/started, port: https, scheme: HTTPS}
             periodSeconds: 5
@@ -189,7 +189,7 @@ spec:
             failureThreshold: 3
           lifecycle:
             preStop:
-              # Until no new request is led here.
+              # Waits until no new requests are routed to this pod.
               sleep: {seconds: 5}
           resources:
             limits:

@@ -1,8 +1,8 @@
 apiVersion: v2
 name: failover-dashboard
-description: The control room for PostgreSQL replication across regions
+description: PostgreSQL multi-region monitoring and automated failover
 type: application
 version: 0.1.0
 appVersion: "0.1.0"
-# preStop with "sleep" is on by default since then.
+# The first version that enables the preStop "sleep" action by default.
 kubeVersion: ">=1.30.0-0"

@@ -1,33 +1,32 @@
-# Observers: with three of them a policy can want two to agree that a primary is dead, while one is missing.
+# Number of instances. With three, a policy can require two votes for a failover while one instance is down.
 replicas: 3
 
 image:
   repository: failover-dashboard
-  # The chart's appVersion, if nothing is said.
+  # Defaults to the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Every variable of docs/settings.md. FAILOVER_DB_HOST is the one that has no default.
+# Any variable from docs/settings.md. FAILOVER_DB_HOST is required.
 settings: {}
 
-# An existing Secret whose keys are such variables too: FAILOVER_SECRET_KEY, FAILOVER_ADMIN_PASSWORD,
-# FAILOVER_METRICS_PASSWORD, FAILOVER_DB_PASSWORD, FAILOVER_REDIS_URL. The chart makes none: it would stand in the
-# release's history.
+# An existing Secret with the keys FAILOVER_SECRET_KEY, FAILOVER_ADMIN_PASSWORD, FAILOVER_METRICS_PASSWORD,
+# FAILOVER_DB_PASSWORD and FAILOVER_REDIS_URL. The chart does not create it, to keep it out of the release history.
 secret: failover-dashboard
 
-# An existing Secret with tls.crt and tls.key, as cert-manager writes it; a renewed one counts without a restart.
-# Without it every observer signs its own.
+# An existing Secret with tls.crt and tls.key, as cert-manager writes it. Renewals need no restart. If empty, each
+# instance uses a self-signed certificate.
 tlsSecret: ""
 
-# An existing Secret whose files hold passwords of watched servers (docs/inventory.md, Passwords).
+# An existing Secret whose files hold the passwords of monitored servers (docs/inventory.md).
 nodePasswordsSecret: ""
 
-# An existing ConfigMap with certificates of authorities, found below /etc/failover/ca, for FAILOVER_DB_CA_FILE,
+# An existing ConfigMap with CA certificates, mounted at /etc/failover/ca, for FAILOVER_DB_CA_FILE,
 # FAILOVER_NODES_CA_FILE and FAILOVER_REDIS_CA_FILE.
 caConfigMap: ""
 
-# What waits while the control database is away outlives a restart here.
+# Keeps buffered history across restarts while the control database is unavailable.
 journal:
   size: 1Gi
   storageClass: ""
@@ -36,11 +35,11 @@ resources:
   requests:
     cpu: 500m
     memory: 1Gi
-  # No limit of processor: a failover is when it would be throttled.
+  # No CPU limit, because it would throttle the instance during a failover.
   limits:
     memory: 2Gi
 
-# Observers in one zone or on one host are lost together. DoNotSchedule leaves one out rather than let that happen.
+# Instances in one zone or on one host fail together. DoNotSchedule leaves a pod pending to prevent that.
 spread:
   zone: ScheduleAnyway
   host: ScheduleAnyway
@@ -55,7 +54,7 @@ ingress:
   host: ""
   # The name of a Secret with the certificate that browsers see.
   tlsSecret: ""
-  # The program answers HTTPS alone, and pages keep a WebSocket open. These say so to ingress-nginx; others have their own.
+  # The backend serves only HTTPS, and pages keep a WebSocket open. These annotations are specific to ingress-nginx.
   annotations:
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
@@ -63,15 +62,15 @@ ingress:
 
 networkPolicy:
   enabled: true
-  # Who may ask for pages and REST, and load balancers that ask for the primary: peers as in a NetworkPolicy. Empty: everybody.
+  # NetworkPolicy peers that may reach the pages and REST API, and the load balancer checks. Empty allows all.
   from: []
   agentsFrom: []
-  # Where the program may connect to: rules as in a NetworkPolicy. Empty: anywhere, since a watched server that only this
-  # policy cuts off would look lost to every observer.
+  # NetworkPolicy egress rules. Empty allows all. A monitored server that these rules block appears down to every
+  # instance.
   egress: []
 
-# A Service postgres-CLUSTER for each watched cluster, which leads to its primary. keySecret is an existing Secret whose "key"
-# is a key of the program that may see the clusters (docs/kubernetes.md, Services for the databases). Empty: there are none.
+# Creates a Service postgres-CLUSTER that routes to each cluster's primary. keySecret names an existing Secret whose
+# "key" is an API key that can view the clusters (docs/kubernetes.md). Empty disables these Services.
 primaries:
   keySecret: ""
   resources:

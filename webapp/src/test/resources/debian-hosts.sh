@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# debian-hosts.sh DIRECTORY: three hosts with a PostgreSQL cluster as Debian's administrators make it, 10.77.0.1 the primary,
-# .2 and .3 its standbys. To be run as the first process of namespaces of its own, as root: everything ends with it.
-# DIRECTORY/N.pid is the first process of host N. Says "ready" in the end.
+# debian-hosts.sh DIRECTORY: creates three hosts with a standard Debian PostgreSQL cluster. 10.77.0.1 is the primary; .2
+# and .3 are standbys. Run it as root and as PID 1 of new namespaces, so that everything stops with it. DIRECTORY/N.pid
+# holds the first process of host N. Prints "ready" when done.
 set -euo pipefail
 directory=$1
-# The newest that has a server; of others the clients alone may be there.
+# The newest version with a server installed. Other versions may have only clients.
 version=$(printf '%s\n' /usr/lib/postgresql/*/bin/postgres | cut -d / -f 5 | sort -n | tail -n 1)
 conf=/etc/postgresql/$version/main
 data=/var/lib/postgresql/$version/main
 
 on() { nsenter --target "$(cat "$directory/$1.pid")" --all -- bash -euo pipefail -c "cd /; $2"; }
 
-# Settings, data and certificates of its own, on a disk that goes with it.
+# Each host has its own configuration, data and certificates on a temporary file system.
 host() {
   local n=$1 own=$directory/$1 first
   mkdir -p "$own"/{etc,work,lib,log,bin}
-  # The first process of a host takes in those whose parents have ended.
+  # The first process of a host reaps orphans.
   unshare --mount --uts --net --pid --ipc --fork --kill-child bash -c 'sleep infinity & wait' &
   until first=$(pgrep -P $!); do sleep 0.02; done
   echo "$first" >"$directory/$n.pid"
@@ -58,8 +58,8 @@ host 2 & second=$!
 host 3 & third=$!
 wait $first; wait $second; wait $third
 on 1 "pg_ctlcluster $version main start; runuser -u postgres -- psql -Xqc \"CREATE ROLE copier LOGIN REPLICATION PASSWORD 'copied'\""
-# One after the other: the checkpoint that begins a copy removes WAL for which another one has yet to ask.
-# Nor in the order of their addresses, which their names have all the same.
+# Copy sequentially: the checkpoint of one base backup can remove WAL that another still needs.
+# Use reverse order, to check that node names follow addresses and not connection order.
 standby 3
 standby 2
 echo ready

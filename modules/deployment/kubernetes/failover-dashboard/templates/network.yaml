@@ -22,7 +22,7 @@ spec:
       port: 9480
       targetPort: agent
 ---
-# Gives each observer a name of its own.
+# Gives each instance its own DNS name.
 apiVersion: v1
 kind: Service
 metadata:
@@ -56,7 +56,7 @@ spec:
   ingressClassName: {{ . }}
   {{- end }}
   rules:
-    - host: {{ required "Say by ingress.host under which name people reach the program." .Values.ingress.host }}
+    - host: {{ required "Set ingress.host to the public host name of Failover Dashboard." .Values.ingress.host }}
       http:
         paths:
           - path: /

@@ -7,9 +7,9 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}-observers
-  # None waits for another: while the control database is away all of them may be restarted.
+  # Pods start independently, so that all can restart while the control database is unavailable.
   podManagementPolicy: Parallel
-  # An update goes on when the observer before has looked at the clusters for a while.
+  # A rolling update continues after the previous instance has monitored the clusters for this long.
   minReadySeconds: 15
   selector:
     matchLabels:
@@ -23,7 +23,7 @@ spec:
       {{- if (.Values.primaries).keySecret }}
       serviceAccountName: {{ .Release.Name }}-primaries
       {{- end }}
-      # Kubernetes would name its services in variables such as FAILOVER_PORT, which are no settings.
+      # Service links would add variables such as FAILOVER_PORT, which are not settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -82,7 +82,7 @@ spec:
               value: https://{{ .Values.ingress.host }}
             {{- end }}
             - name: FAILOVER_DB_HOST
-              value: {{ required "Say by settings.FAILOVER_DB_HOST where the control database is: a PostgreSQL that all observers share." .Values.settings.FAILOVER_DB_HOST | quote }}
+              value: {{ required "Set settings.FAILOVER_DB_HOST to the host of the control database, which all instances share." .Values.settings.FAILOVER_DB_HOST | quote }}
             {{- range $name, $value := omit .Values.settings "FAILOVER_DB_HOST" }}
             - name: {{ $name }}
               value: {{ include "setting" $value }}
@@ -105,8 +105,8 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Up from when the inventory was read: this observer answers from memory. /health/ready asks the control database
-          # and Redis besides, and would take out all observers at once when one of these is away.
+          # Passes once the inventory is loaded, because the instance then responds from memory. /health/ready also
+          # checks the control database and Redis, so an outage of either would remove all instances at once.
           readinessProbe:
             httpGet: {path: /health/started, port: https, scheme: HTTPS}
             periodSeconds: 5
@@ -114,7 +114,7 @@ spec:
             failureThreshold: 3
           lifecycle:
             preStop:
-              # Until no new request is led here.
+              # Waits until no new requests are routed to this pod.
               sleep: {seconds: 5}
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
@@ -139,7 +139,8 @@ spec:
               readOnly: true
             {{- end }}
         {{- if (.Values.primaries).keySecret }}
-        # Beside every observer: one alone could be lost together with a primary. It has a key of the API; the observer has none.
+        # Runs in every pod, because a single copy could fail together with a primary. Only this container has an API
+        # token.
         - name: primaries
           image: {{ include "image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
@@ -188,7 +189,7 @@ spec:
         - name: key
           secret:
             secretName: {{ . }}
-        # As Kubernetes itself would mount it, into all containers.
+        # The same volume that Kubernetes would otherwise mount into all containers.
         - name: kubernetes
           projected:
             sources:
@@ -225,7 +226,7 @@ metadata:
     {{- include "labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
-  # One that cannot answer anyway keeps no host from being emptied.
+  # An unhealthy pod must not block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

@@ -1,5 +1,5 @@
 {{- if (.Values.primaries).keySecret }}
-# What leads the Services of the databases to their primaries may do.
+# Permissions of the sidecar that routes each database Service to its primary.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,5 +1,5 @@
 {{- if .Values.serviceMonitor.enabled }}
-# Who reads the metrics; the password is FAILOVER_METRICS_PASSWORD of the program's own Secret.
+# The metrics user. Its password is FAILOVER_METRICS_PASSWORD in the main Secret.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -22,7 +22,7 @@ spec:
   selector:
     matchLabels:
       {{- include "selector" . | nindent 6 }}
-    # Not the other service as well, which would count every observer twice.
+    # Selects only one Service, so that no instance is scraped twice.
     matchExpressions:
       - {key: failover-dashboard/observers, operator: Exists}
   endpoints:
@@ -30,7 +30,7 @@ spec:
       scheme: https
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
-      # The rules ask for this job; the Prometheus Operator would call it like the service.
+      # The alert rules expect this job name. The Prometheus Operator would use the Service name.
       relabelings:
         - {targetLabel: job, replacement: failover}
       basicAuth:
@@ -40,7 +40,7 @@ spec:
         password:
           name: {{ .Values.secret }}
           key: FAILOVER_METRICS_PASSWORD
-      # A certificate names the service, and not the address at which Prometheus asks each observer.
+      # The certificate names the Service, not the pod address that Prometheus scrapes.
       tlsConfig:
         insecureSkipVerify: true
 {{- end }}

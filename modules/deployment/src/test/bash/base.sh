@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# base.sh DIRECTORY: programs and libraries of this very machine as the base of an image, for tests without a registry.
+# base.sh DIRECTORY: builds a base image from this machine's binaries and libraries, for tests without a registry.
 set -euo pipefail
 for program in bash sh env cat chmod install ls mkdir readlink rm tar gzip; do
   file=$(readlink -f "$(command -v "$program")")
@@ -8,9 +8,9 @@ for program in bash sh env cat chmod install ls mkdir readlink rm tar gzip; do
     [ -e "$1$library" ] || install -D "$(readlink -f "$library")" "$1$library"
   done
 done
-# What Java is linked with besides.
+# Other libraries that Java links to.
 for library in libdl.so.2 libm.so.6 libpthread.so.0 librt.so.1 libresolv.so.2 libnss_files.so.2 libnss_dns.so.2; do
-  # Read to its end: ldconfig would fail on a pipe that was closed.
+  # Read all output, because ldconfig fails on a closed pipe.
   file=$(ldconfig -p | awk -v name="$library" '$1 == name && !found++ { print $NF }')
   [ -z "$file" ] || [ -e "$1$file" ] || install -D "$(readlink -f "$file")" "$1$file"
 done

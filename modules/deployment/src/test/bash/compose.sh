@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# compose.sh DIRECTORY NAME...: a host for each of these services, under its name and on one network, as an engine would make
-# them. To be run as the first process of namespaces of its own, as root: everything ends with it. DIRECTORY/NAME.pid is the
-# first process of a host. Says "ready" in the end.
+# compose.sh DIRECTORY NAME...: creates one host per service on a shared network, like a container engine. Run it as
+# root and as PID 1 of new namespaces, so that everything stops with it. DIRECTORY/NAME.pid holds the first process of
+# each host. Prints "ready" when done.
 set -euo pipefail
 directory=$1
 shift

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# control-plane.sh ETCD_PORT PEER_PORT API_PORT: etcd, the API server and the controllers of Kubernetes on the loopback address,
-# without a node: pods are made, and never run. Leaves kubeconfig and certificates/apiserver.crt in the working directory, and
-# says "ready".
+# control-plane.sh ETCD_PORT PEER_PORT API_PORT: starts etcd and the Kubernetes API server and controllers on the
+# loopback address. There is no node, so pods are created but never run. Writes kubeconfig and
+# certificates/apiserver.crt to the working directory, then prints "ready".
 set -euo pipefail
 trap 'kill -KILL $(jobs -p)' EXIT
 trap exit TERM
@@ -10,7 +10,7 @@ echo "$token,admin,1,system:masters" >tokens.csv
 openssl genrsa -out accounts.key 2048
 etcd --data-dir etcd --listen-client-urls "http://127.0.0.1:$1" --advertise-client-urls "http://127.0.0.1:$1" \
   --listen-peer-urls "http://127.0.0.1:$2" >etcd.log 2>&1 &
-# It refuses to advertise a loopback address. Nobody is sent to this one of RFC 5737.
+# The API server refuses to advertise a loopback address. This RFC 5737 address is never contacted.
 kube-apiserver --etcd-servers "http://127.0.0.1:$1" --bind-address 127.0.0.1 --secure-port "$3" --cert-dir certificates \
   --advertise-address 192.0.2.1 --endpoint-reconciler-type none --service-cluster-ip-range 198.51.100.0/24 \
   --token-auth-file tokens.csv --authorization-mode RBAC --service-account-issuer https://kubernetes.default.svc \

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# docker-entrypoint.sh postgres ARGUMENT...: what that of the image postgres does the first time, and the server. INIT stands for
+# shellcheck source=/dev/null
+# docker-entrypoint.sh postgres ARGUMENT...: initializes and starts a server like the postgres image does. INIT replaces
 # /docker-entrypoint-initdb.d.
 set -euo pipefail
 export PGUSER=${POSTGRES_USER-postgres} PGDATABASE=postgres

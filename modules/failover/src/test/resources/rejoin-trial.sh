@@ -1,9 +1,8 @@
 #!/usr/bin/env bash
-# rejoin-trial.sh LAYOUT WAY PORT PORT: on Debian's PostgreSQL, as a user who may run servers. Standby b replaces primary a,
-# which writes something that b never gets, is taken out of use, and dies. The rejoin.sh beside this brings it back.
-# LAYOUT: debian (settings below /etc), plain (all in the data directory) or disks (a link leads to that, and WAL and a
-# tablespace have places of their own); WAY: rewind, rewind14 (as before PostgreSQL 15), copy, namesake (a was promoted to the
-# same timeline as b), or removed: b has no more the WAL that a needs.
+# rejoin-trial.sh LAYOUT WAY PORT PORT: tests rejoin.sh on Debian's PostgreSQL, as a non-root user. Standby b replaces
+# primary a, which diverges, is fenced and crashes. LAYOUT is debian (configuration in /etc), plain (everything in the
+# data directory) or disks (symlinked data directory, separate WAL and tablespace). WAY is rewind, rewind14 (as before
+# PostgreSQL 15), copy, namesake (a and b have the same timeline ID) or removed (b has removed WAL that a needs).
 set -euo pipefail
 layout=$1 way=$2 a=$3 b=$4
 here=$(cd "$(dirname "$0")" && pwd)
@@ -32,7 +31,7 @@ wait_for() {
   tail -n 20 "$here"/*.log
   return 1
 }
-# Slots that nobody uses go, and b removes all WAL but what it writes now.
+# Drops inactive slots and makes b remove all but its current WAL.
 outrun() {
   wait_for "$b" "select pg_drop_replication_slot(slot_name) from pg_replication_slots" ''
   sql "$b" "alter system set archive_command = 'true'" # it keeps what it has yet to archive
@@ -46,8 +45,9 @@ aside=${lock%/*}/not-archived- # the system's identifier follows
 stop_all() { rm -f "$lock"; [ -z "${aside##*-}" ] || rm -rf "$aside"; chmod 755 "$here/disk"; for data in "$a_data" "$here/b"; do "$bin/pg_ctl" -D "$data" -m immediate stop || true; done; }
 trap stop_all EXIT
 
-# DIRECTORY PLACE COMMAND...: runs that with the directory mounted there, which nobody else sees.
+# DIRECTORY PLACE COMMAND...: runs the command with DIRECTORY privately mounted at PLACE.
 mounted() {
+  # shellcheck disable=SC2016 # the inner shell expands these
   unshare --map-current-user --mount --keep-caps bash -c 'mount --bind "$0" "$1" && exec "${@:2}"' "$@"
 }
 # As on another host: a tablespace has the same path on each.
@@ -58,7 +58,7 @@ unix_socket_directories = '$here'
 fsync = off
 wal_keep_size = 64MB
 wal_log_hints = $([ "$way" = copy ] && echo off || echo on)"
-# What a finishes waits until there is an archive.
+# Archiving on a fails until the archive directory exists.
 archiving="archive_mode = on
 archive_command = '[ ! -e $here/hangs ] || sleep 100; [ -d $here/archive ] && cp %p $here/archive/%f # 100%%'"
 if [ "$layout" = debian ]; then
@@ -70,6 +70,7 @@ if [ "$layout" = debian ]; then
   # Only a is Debian's: the script finds it by itself.
 else
   a_config=$a_data/postgresql.conf
+  # shellcheck disable=SC2046 # an optional argument
   "$bin/initdb" -D "$a_data" --auth=trust -U postgres --no-sync \
     $([ "$layout" = disks ] && echo "--waldir=$here/disk/wal") >/dev/null
   printf '%s\n' "$shared" "$archiving" "port = $a" >>"$a_data/postgresql.conf"
@@ -101,7 +102,7 @@ waiting=$(ls "$a_data/pg_wal/archive_status" | sed -n 's/\.ready$//p')
 [ -n "$waiting" ]
 aside+=$(sql "$a" "select system_identifier from pg_control_system()")
 
-# What a host may have of its own beside the usual files.
+# Additional host-specific configuration files.
 mkdir "$a_data/conf.d" "$here/b/conf.d"
 echo "maintenance_work_mem = '50MB'" >"$a_data/conf.d/host.conf"
 echo "maintenance_work_mem = '60MB'" | tee "$here/b/conf.d/host.conf" >"$here/b/conf.d/other.conf"
@@ -142,9 +143,10 @@ for file in server.key root.crl tls/host.crt; do echo b >"$here/b/$file"; done
   [ "$layout" = debian ] || [ "$way" = namesake ] || echo "BIN='$bin'"
   echo "REPLICATION='user=replicator passfile=$here/pgpass'"
 } >"$FAILOVER_REJOIN_CONF"
-if [ "$layout" != debian ] && [ "$way" != namesake ]; then # as where nobody has Debian's programs
+if [ "$layout" != debian ] && [ "$way" != namesake ]; then # simulates a host without Debian's tools
   mkdir "$here/path"
   find /usr/bin/ /bin/ -maxdepth 1 ! -type d ! -name 'pg_*cluster*' -exec ln -sft "$here/path" {} +
+  # shellcheck disable=SC2123 # hides the other tools on purpose
   PATH=$here/path
   : >"$here/empty.conf" # no data directory stands where RHEL has it
   ! FAILOVER_REJOIN_CONF=$here/empty.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/empty" 2>&1 || exit 1
@@ -153,33 +155,33 @@ fi
 if [ "$layout" = debian ]; then
   sed "\$ a DATA='$here/b-elsewhere'" "$FAILOVER_REJOIN_CONF" >"$here/other.conf"
   ! FAILOVER_REJOIN_CONF=$here/other.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/other" 2>&1 || exit 1
-  grep "b-elsewhere', and $version/a has '$a_data': not touched" "$here/other"
+  grep "b-elsewhere', but $version/a uses '$a_data'. Nothing was changed" "$here/other"
 fi
 [ "$way" = namesake ] || chmod 555 "$here/disk" # as where the data directory's parent belongs to root
 if [ "$way" = copy ]; then
   sed "\$ a REWIND=''" "$FAILOVER_REJOIN_CONF" >"$here/copy.conf"
   ! FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" || exit 1
-  "$bin/pg_ctl" -D "$a_data" status >/dev/null # nobody stopped it
+  "$bin/pg_ctl" -D "$a_data" status >/dev/null # it is still running
   chmod 755 "$here/disk"
   mkdir "$here/full"
   printf '#!/bin/sh\necho 2048\n' >"$here/full/df"
   chmod 755 "$here/full/df"
   ! PATH=$here/full:$PATH FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'where 2 MB are free, and REWIND is empty: not touched' "$here/refused"
+  grep 'only 2 MB are free, and REWIND is empty. Nothing was changed' "$here/refused"
   "$bin/pg_ctl" -D "$a_data" status >/dev/null
   if [ "$layout" = disks ]; then
     ! FAILOVER_REJOIN_CONF=$here/copy.conf mounted "$here/disk/a" "$here/disk/a" \
       "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-    grep 'disk/a is a mount point.*not touched' "$here/refused"
+    grep 'disk/a is a mount point.*Nothing was changed' "$here/refused"
     "$bin/pg_ctl" -D "$a_data" status >/dev/null
   fi
   mkdir "$place.old" # an administrator's
   ! FAILOVER_REJOIN_CONF=$here/copy.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'old is not from this script.*not touched' "$here/refused"
+  grep 'old was not created by this script.*Nothing was changed' "$here/refused"
   rmdir "$place.old"
   sed '$ a STOP=true' "$FAILOVER_REJOIN_CONF" >"$here/other.conf" # that stops another server
   ! FAILOVER_REJOIN_CONF=$here/other.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/refused" 2>&1 || exit 1
-  grep 'does not stop: not touched' "$here/refused"
+  grep 'cannot stop the server.*Nothing was changed' "$here/refused"
   "$bin/pg_ctl" -D "$a_data" status >/dev/null
 fi
 "$bin/pg_ctl" -D "$a_data" -m immediate stop >/dev/null
@@ -191,7 +193,7 @@ if [ "$way" = namesake ]; then
 else
   mkdir "$archive"
 fi
-if [ "$way" = copy ]; then # one that broke off, with settings of the new primary in place
+if [ "$way" = copy ]; then # an interrupted run left the new primary's configuration
   sed '$ a COPY_OPTIONS=--no-such-option' "$FAILOVER_REJOIN_CONF" >"$here/broken.conf"
   ! FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" || exit 1
   cp "$here/b/postgresql.auto.conf" "$here/b/server.key" "$a_data"
@@ -206,7 +208,7 @@ END
   ! FAILOVER_REJOIN_CONF=$here/broken.conf "$here/rejoin.sh" node-a 127.0.0.1 "$b" | tee "$here/copied" || exit 1
   grep -q copying "$here/copied"
 
-  # And one that copies again and cannot start that. No commit waits for it meanwhile, nor counts on it.
+  # Another run copies again and fails to start the server. Its base backup must not become a synchronous standby.
   "$bin/pg_receivewal" -D "$here" --synchronous --no-loop -d "host=127.0.0.1 port=$b application_name=other" &
   other=$!
   sql "$b" "alter system set synchronous_standby_names = '$([ "$layout" = debian ] && echo '*' || echo '"node-a", other')'"
@@ -258,11 +260,12 @@ sql "$b" "alter system set synchronous_standby_names = 'ANY 1 (node_a, node_b)'"
 sql "$b" "select pg_reload_conf()" >/dev/null
 "$here/rejoin.sh" node-a 127.0.0.1 "$b" node_a | tee "$here/said"
 
+# shellcheck disable=SC2086 # a list of WAL file names
 (cd "$archive" && ls $waiting) # no other server has archived these
-! ls "$a_data/pg_wal/archive_status" | grep ready || exit 1 # what b has to archive, a shall not
+! compgen -G "$a_data/pg_wal/archive_status/*.ready" || exit 1 # a must not archive b's WAL
 case $way in
   rewind | copy) ! grep 'copying' "$here/said" || exit 1 ;; # nor once more
-  namesake) grep 'another timeline 2 ' "$here/said" ;;
+  namesake) grep 'different histories for timeline 2,' "$here/said" ;;
   removed) grep 'copying' "$here/said" ;;
 esac
 wait_for "$b" "select application_name || ' ' || state from pg_stat_replication" "node_a streaming"
@@ -273,7 +276,7 @@ wait_for "$a" "select string_agg(i::text, ' ') from t" 2
 [ "$slots" = 0 ] || wait_for "$b" "select slot_name || ' ' || active from pg_replication_slots" "a true"
 wait_for "$a" "select concat_ws(', ', current_setting('default_transaction_read_only'), current_setting('work_mem'), current_setting('maintenance_work_mem'),
   current_setting('synchronous_commit'), current_setting('synchronous_standby_names'))" 'off, 5MB, 50MB, remote_write, ANY 1 ("a", "b")'
-[ "$(cat "$a_data/server.key" "$a_data/root.crt" "$a_data/tls/host.crt")" = $'a\na\na' ] && [ ! -e "$a_data/root.crl" ] || {
+{ [ "$(cat "$a_data/server.key" "$a_data/root.crt" "$a_data/tls/host.crt")" = $'a\na\na' ] && [ ! -e "$a_data/root.crl" ]; } || {
   echo 'a has not its own certificate and key'
   exit 1
 }
@@ -284,14 +287,14 @@ wait_for "$a" "select concat_ws(', ', current_setting('default_transaction_read_
 if [ "$layout" = disks ]; then # each has its own again, and the old data theirs
   cd "$here/disk"
   leads=$(readlink "$a_data" a/pg_wal a/pg_tblspc/* a.old/pg_wal a.old/pg_tblspc/*)
-  [ "$leads" = "$(printf "$PWD/%s\n" a wal space wal.old space.old)" ] && ls wal/0* wal.old/0* space/PG* space.old/PG* >/dev/null || {
+  { [ "$leads" = "$(printf "$PWD/%s\n" a wal space wal.old space.old)" ] && ls wal/0* wal.old/0* space/PG* space.old/PG* >/dev/null; } || {
     echo "the copy of a is spread over other disks: $leads"
     exit 1
   }
 fi
 flock -n "$lock" true # the server does not hold it
 ! flock "$lock" "$here/rejoin.sh" node-a 127.0.0.1 "$b" >"$here/second" 2>&1 || exit 1
-grep 'another rejoin.sh works on' "$here/second"
+grep 'another rejoin.sh is running on' "$here/second"
 [ "$layout $way" != 'plain rewind' ] || [ "$(sort -u "$here/units")" = $'start postgresql\nstop postgresql' ]
 if [ "$way" = copy ]; then # what the failover lost outlives each copy
   "$bin/pg_ctl" -D "$a_data" -m fast -w stop >/dev/null
@@ -301,7 +304,7 @@ if [ "$way" = copy ]; then # what the failover lost outlives each copy
   "$bin/pg_ctl" -D "$place.old" -m immediate stop >/dev/null
   [ "$lost" = 1 ]
 fi
-if [ "$way" = removed ]; then # a standby that was away for too long, where pg_rewind finds nothing to do
+if [ "$way" = removed ]; then # a standby that is too far behind, where pg_rewind does nothing
   "$bin/pg_ctl" -D "$a_data" -m fast -w stop >/dev/null
   outrun
   "$here/rejoin.sh" node-a 127.0.0.1 "$b" | tee "$here/said"

@@ -1,14 +1,15 @@
+# shellcheck shell=bash
 # Finds a JDK. Sourced; needs say.sh.
 
 readonly JAVA_WANTED=25
 
-# java_version HOME: the feature number of the JDK there, or nothing.
+# java_version HOME: prints the major version of the JDK in HOME, or nothing.
 java_version() {
   [ -x "$1/bin/javac" ] || return 0
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release" 2>/dev/null
 }
 
-# Every directory that may be a JDK, the preferred first, one a line.
+# Prints the directories that may hold a JDK, one per line, in order of preference.
 java_candidates() {
   local javac
   [ -n "${JAVA_HOME-}" ] && printf '%s\n' "$JAVA_HOME"
@@ -35,12 +36,12 @@ find_java() {
     looked="$looked
   $home: $([ -n "$version" ] && echo "Java $version" || echo "no JDK")"
   done < <(java_candidates)
-  die "Failover Dashboard needs a JDK $JAVA_WANTED or newer, and found none." \
-    "It looked at JAVA_HOME, the javac in PATH, /usr/lib/jvm, /usr/java, /opt, ~/.sdkman, ~/.jdks and macOS's places:${looked:-
+  die "Failover Dashboard needs JDK $JAVA_WANTED or newer, but none was found." \
+    "Searched JAVA_HOME, PATH, /usr/lib/jvm, /usr/java, /opt, ~/.sdkman, ~/.jdks and the macOS locations:${looked:-
   nothing there}" \
     "Install one, for example:" \
     "  Debian 13, Ubuntu 24.04 or newer:  sudo apt-get install openjdk-25-jdk-headless" \
     "  older Debian or Ubuntu:            the package temurin-25-jdk, see https://adoptium.net/installation/linux" \
     "  macOS:                             brew install openjdk@25" \
-    "or name the one you have: JAVA_HOME=/path/to/jdk ./failover ..."
+    "or select an installed one: JAVA_HOME=/path/to/jdk ./failover ..."
 }

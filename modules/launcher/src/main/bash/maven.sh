@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Finds Maven and builds. Sourced; needs say.sh, node.sh, REPO and JAVA_HOME.
 
 readonly BUILT=$REPO/webapp/target/built
@@ -16,7 +17,7 @@ wrapper_is_downloaded() {
   compgen -G "${MAVEN_USER_HOME:-$HOME/.m2}/wrapper/dists/$version/*/bin/mvn" >/dev/null
 }
 
-# The wrapper's Maven, unless it would have to be downloaded and a good one is installed.
+# Runs the Maven wrapper, or a suitable installed Maven if that avoids a download.
 maven() {
   if ! wrapper_is_downloaded && installed_maven_fits; then
     (cd "$REPO" && exec mvn -B "$@")
@@ -27,7 +28,7 @@ maven() {
 
 maven_is_possible() {
   wrapper_is_downloaded || installed_maven_fits || command -v unzip >/dev/null ||
-    die "Maven has to be unpacked, and there is no unzip: sudo apt-get install unzip (or maven), then try again."
+    die "Cannot unpack Maven: unzip is missing. Run sudo apt-get install unzip (or maven), then try again."
 }
 
 # Whether a file that goes into the product changed after the last build.
@@ -47,7 +48,7 @@ build_if_needed() {
   mkdir -p "$REPO/.failover/logs"
   touch "$started"
   progress "$text" "$log" maven -Dmaven.test.skip -Dspotless.check.skip package || explain_failure "$log"
-  # Liberty's archive has its files for their owner and group alone; whoever may enter the checkout may run what is built.
+  # Liberty's files are not world-readable. Let every user with access to the checkout run the build.
   chmod -R a+rX "$REPO/webapp/target" "$REPO"/modules/{launcher,bench}/target
   # Files changed while the build ran are newer than this.
   touch -r "$started" "$BUILT"

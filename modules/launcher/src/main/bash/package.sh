@@ -1,30 +1,30 @@
-# Makes a release: what runs elsewhere without this checkout, a JDK, Maven or a network. Sourced; needs say.sh, maven.sh,
-# REPO and JAVA_HOME.
+# shellcheck shell=bash
+# Builds a release that runs without this checkout, a JDK, Maven or a network. Sourced; needs say.sh, maven.sh, REPO and
+# JAVA_HOME.
 
 readonly RELEASE=$REPO/target/release
 
-# What Java's own tools say is in the JDK that the product, Liberty (lib/platform/java/*.options) or a library asks for.
+# The JDK modules that the product, Liberty (lib/platform/java/*.options) and the libraries need.
 readonly JAVA_MODULES=java.se,jdk.unsupported,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.management,jdk.management.agent,\
 jdk.attach,jdk.naming.dns,jdk.naming.rmi,jdk.security.auth,jdk.security.jgss,jdk.zipfs,jdk.net,jdk.jfr,jdk.charsets,\
 jdk.localedata,jdk.xml.dom,jdk.httpserver
 
-# release_version: the one of the build, which is released by being packaged.
+# release_version: prints the project version without -SNAPSHOT.
 release_version() {
   sed -n 's/.*<version>\(.*\)<\/version>.*/\1/p' "$REPO/pom.xml" | sed 's/-SNAPSHOT$//;q'
 }
 
-# make_java DIRECTORY: a Java with just these modules, and with the certificate authorities of the JDK.
+# make_java DIRECTORY: builds a runtime with only these modules and the JDK's CA certificates.
 make_java() {
   "$JAVA_HOME/bin/jlink" --add-modules "$JAVA_MODULES" --strip-java-debug-attributes --no-man-pages --no-header-files \
     --generate-cds-archive --output "$1"
-  # jlink's archives of classes are not for the compact headers of small-fleet.options (JEP 519).
+  # jlink's CDS archives do not support the compact object headers of small-fleet.options (JEP 519).
   "$1/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null
-  # A Debian JDK only links to them.
+  # In a Debian JDK this file is a symlink.
   cp -L "$JAVA_HOME/lib/security/cacerts" "$1/lib/security/cacerts"
 }
 
-# make_liberty DIRECTORY: Liberty with just the features that its configuration names, those of its includes too, whether
-# or not they are switched on.
+# make_liberty DIRECTORY: minifies Liberty to the configured features, including those of optional includes.
 make_liberty() {
   local work=$1.work
   mkdir -p "$work/usr/servers/failover" "$work/out"
@@ -36,19 +36,19 @@ make_liberty() {
   WLP_USER_DIR=$work/usr WLP_OUTPUT_DIR=$work/out "$REPO/webapp/target/wlp/bin/server" \
     package failover --include=minify --archive="$work/liberty.zip"
   (cd "$work" && "$JAVA_HOME/bin/jar" xf liberty.zip)
-  # What an application is compiled against, in dev, is also what it runs with.
+  # Keep dev/: its API jars are also needed at run time.
   rm -rf "$work/wlp/usr" "$work/wlp/templates" "$work/wlp/clients"
   mv "$work/wlp" "$1"
   rm -rf "$work"
 }
 
-# settings_file: every setting of the manual, with what it means, none of them set.
+# settings_file: prints every documented setting with its description, commented out.
 settings_file() {
   cat <<'END'
-# What the program is told. Take away the # before a setting to set it; variables of the environment go first.
-# Passwords and keys may stand in files of their own: FAILOVER_DB_PASSWORD_FILE=/run/secrets/database
+# Failover Dashboard settings. Uncomment a line to set it. Environment variables override this file.
+# Passwords and keys can be read from files: FAILOVER_DB_PASSWORD_FILE=/run/secrets/database
 END
-  # Links become their text. What is left of a row: names, default, meaning.
+  # Replace links by their text. The columns are names, default and description.
   sed -E 's/\[([^][]*)\]\([^)]*\)/\1/g; s/`//g' "$REPO/docs/settings.md" | awk -F ' *[|] *' '
     /^## / { print "\n" $0 }
     /^[|] FAILOVER_/ {
@@ -58,14 +58,14 @@ END
     }'
 }
 
-# make_tree DIRECTORY: the release as it lies unpacked.
+# make_tree DIRECTORY: assembles the unpacked release.
 make_tree() {
   local launcher=$REPO/modules/launcher
   rm -rf "$1"
   mkdir -p "$1/lib/launcher" "$1/conf"
   cp -R "$launcher/src/main/release/." "$1"
   settings_file >"$1/conf/failover.conf.example"
-  # Without what only a checkout can do.
+  # Omit the commands that need a checkout.
   awk '/^[^ ]/ { keep = !($1 == "./failover" && $2 ~ /^(package|test|bench)$/) } keep || /^$/' "$SCRIPTS/help.txt" |
     sed 's|\./failover|bin/failover|g; s|~/.failover-dashboard|data|' >"$1/lib/help.txt"
   make_java "$1/lib/jre"
@@ -76,13 +76,12 @@ make_tree() {
   chmod -R u+w,go-w,a+rX "$1"
 }
 
-# needed_glibc TREE: the oldest one that has all that the packaged Java asks for, which depends on the JDK it was made with.
-# The packaged PostgreSQL asks for 2.27.
+# needed_glibc TREE: prints the minimum glibc version of the bundled Java and PostgreSQL (2.27).
 needed_glibc() {
   { echo GLIBC_2.27 && grep -rahoE 'GLIBC_2\.[0-9]+' "$1/lib/jre"; } | sed 's/.*_//' | sort -V | tail -n 1
 }
 
-# make_deb TREE VERSION: the same as a Debian package, with configuration, data and documents where Debian has them.
+# make_deb TREE VERSION: builds a Debian package with the standard Debian file locations.
 make_deb() {
   local root=$1.deb home=$1.deb/usr/lib/failover-dashboard architecture
   architecture=$(dpkg --print-architecture)
@@ -100,13 +99,13 @@ make_deb() {
   rm -rf "$root"
 }
 
-# component TYPE NAME VERSION PURL [CPE]: one of CycloneDX's, https://cyclonedx.org/docs/1.6/json/#components
+# component TYPE NAME VERSION PURL [CPE]: prints a CycloneDX component, https://cyclonedx.org/docs/1.6/json/#components
 component() {
   printf '{"type": "%s", "bom-ref": "%s", "name": "%s", "version": "%s", "purl": "%s"%s},\n' \
     "$1" "$4" "$2" "$3" "$4" "${5:+, \"cpe\": \"cpe:2.3:a:$5:$3:*:*:*:*:*:*:*\"}"
 }
 
-# other_components TREE: what Maven's list lacks or has by the name of its packer alone, by the names that scanners look for.
+# other_components TREE: prints the components that Maven omits or lists under names that scanners do not know.
 other_components() {
   local java liberty postgres redis name version
   java=$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$1/lib/jre/release")
@@ -123,7 +122,7 @@ other_components() {
   done <"$REPO/webapp/target/frontend/bundled"
 }
 
-# make_sbom TREE: the list of what the release carries.
+# make_sbom TREE: writes the software bill of materials.
 make_sbom() {
   other_components "$1" >"$1.components"
   rm -f "$REPO/target/bom.json"
@@ -132,7 +131,7 @@ make_sbom() {
   rm "$1.components"
 }
 
-# make_release: everything into target/release.
+# make_release: writes all artifacts to target/release.
 make_release() {
   set -e
   local version tree
@@ -145,7 +144,7 @@ make_release() {
   if command -v dpkg-deb >/dev/null; then
     make_deb "$tree" "$version"
   else
-    echo "No Debian package was made: there is no dpkg-deb here."
+    echo "Skipped the Debian package: dpkg-deb is not installed."
   fi
   make_sbom "$tree"
   rm -rf "$tree"
@@ -153,12 +152,12 @@ make_release() {
 }
 
 package() {
-  [ "$(uname -s)" = Linux ] || die "A release is for Linux, and made there."
+  [ "$(uname -s)" = Linux ] || die "Releases can only be built on Linux."
   local log=$REPO/.failover/logs/package.log status
-  # Builds only add to the libraries: one that was replaced would go along in both versions.
+  # Builds never delete libraries, so an upgraded one would be packaged in both versions.
   rm -rf "$REPO/modules/launcher/target/lib"
   build_if_needed
-  # Before || Bash passes over whatever fails in a function (its manual, "The Set Builtin").
+  # Bash ignores set -e in a function called before || (Bash manual, "The Set Builtin").
   set +e
   progress "Packaging" "$log" make_release
   status=$?

@@ -1,6 +1,7 @@
+# shellcheck shell=bash
 # Installs Debian packages where that is permitted. Sourced; needs say.sh and REPO.
 
-# need WHO PROGRAM...: one of the programs is there, or its Debian package, named like the first, gets installed.
+# need PURPOSE PROGRAM...: if none of the programs exists, installs the Debian package named after the first.
 need() {
   local who=$1 program package=$2
   shift

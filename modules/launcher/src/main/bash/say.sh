@@ -1,19 +1,20 @@
-# How the scripts talk. Sourced.
+# shellcheck shell=bash
+# Progress and error output. Sourced.
 
-# One sentence on why it cannot go on, and what to do.
+# die LINE...: prints an error and exits.
 die() {
   printf '%s\n' "$@" >&2
   exit 1
 }
 
 # progress TEXT LOG COMMAND...: runs the command with its output in LOG, and shows for how long it has been running.
-# Returns what the command returns; Ctrl-C ends it too.
+# Returns the command's exit status. Ctrl-C also stops the command.
 progress() {
   local text=$1 log=$2 start=$SECONDS pid status=0
   shift 2
   mkdir -p "$(dirname "$log")"
   [ -t 2 ] || printf '%s (details: %s)\n' "$text" "$log" >&2
-  # In a process group of its own, so that Ctrl-C ends whatever it started, too.
+  # Use a separate process group, so that Ctrl-C also stops its children.
   set -m
   "$@" >"$log" 2>&1 </dev/null &
   pid=$!
@@ -26,27 +27,27 @@ progress() {
   wait "$pid" || status=$?
   trap - INT TERM
   [ -t 2 ] && printf '\r\033[K' >&2
-  printf '%s: %s after %d s\n' "$text" "$([ "$status" = 0 ] && echo done || echo failed)" $((SECONDS - start)) >&2
+  printf '%s: %s after %d s\n' "$text" "$([ "$status" = 0 ] && echo "done" || echo failed)" $((SECONDS - start)) >&2
   return "$status"
 }
 
-# explain_failure LOG: the known reasons for which a build fails, as sentences.
+# explain_failure LOG: explains a failed build and exits.
 explain_failure() {
   local log=$1
   if grep -q -E 'No space left on device' "$log"; then
-    die "The disk is full (it says: No space left on device). Free about 3 GB and try again."
+    die "The disk is full (No space left on device). Free about 3 GB and try again."
   fi
   if grep -q -E 'UnknownHostException|Connection timed out|Network is unreachable|Connection refused|Could not transfer artifact|Failed to fetch|Temporary failure in name resolution|No route to host|npm (error|ERR!) code (ENOTFOUND|EAI_AGAIN|ETIMEDOUT|ECONNREFUSED|ENOTCACHED)' "$log"; then
     if grep -q 'Failed to fetch .*apache-maven' "$log"; then
-      die "Maven itself could not be downloaded: no network, or a proxy that is not known here." \
+      die "Cannot download Maven. The network is unavailable, or a proxy is not configured." \
         "Check the connection and try again, or install Maven 3.8.6 or newer (sudo apt-get install maven)." \
-        "A mirror of Maven Central may be named: MVNW_REPOURL=https://... ./failover ..." \
-        "The first trouble: $(grep -m 1 'Failed to fetch' "$log" | cut -c 1-300)"
+        "To use a mirror of Maven Central: MVNW_REPOURL=https://... ./failover ..." \
+        "First error: $(grep -m 1 'Failed to fetch' "$log" | cut -c 1-300)"
     fi
-    die "Maven or npm could not download what the first start needs: no network, or a proxy that they do not know." \
+    die "Maven or npm cannot download dependencies. The network is unavailable, or a proxy is not configured." \
       "Later starts need no network. Check the connection (proxies go into ~/.m2/settings.xml and ~/.npmrc) and try again." \
-      "The first trouble it met: $(grep -m 1 -E 'UnknownHost|timed out|unreachable|refused|Could not transfer|Failed to fetch|Temporary failure|No route|npm (error|ERR!) code' "$log" | cut -c 1-300)"
+      "First error: $(grep -m 1 -E 'UnknownHost|timed out|unreachable|refused|Could not transfer|Failed to fetch|Temporary failure|No route|npm (error|ERR!) code' "$log" | cut -c 1-300)"
   fi
   tail -n 25 "$log" >&2
-  die "" "The build failed; everything it said is in $log"
+  die "" "The build failed. See $log"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# rejoin.sh CLUSTER NODE PRIMARY: asks the lab in whose directory this lies to make the node a standby of the primary.
-# With bash's own sockets, because it has to be quick and curl is not everywhere.
+# rejoin.sh CLUSTER NODE PRIMARY: asks the lab that owns this directory to make the node a standby of the primary.
+# Uses Bash sockets, because they are fast and curl may be missing.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 port=$(sed -n 's/^port=//p' "$here/lab-control.properties")
