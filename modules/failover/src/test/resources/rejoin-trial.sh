@@ -19,7 +19,7 @@ if [ "$layout" = disks ]; then
   mkdir "$place" "$here/disk/space" "$here/b-space"
   ln -s "$here/disk/a" "$a_data"
 fi
-version=$(ls /usr/lib/postgresql | sort -n | tail -n 1)
+version=$(basename -a /usr/lib/postgresql/* | sort -n | tail -n 1)
 bin=/usr/lib/postgresql/$version/bin
 export PG_CLUSTER_CONF_ROOT=$here/etc FAILOVER_REJOIN_CONF=$here/rejoin.conf LC_ALL=C PGUSER=postgres
 
@@ -98,7 +98,7 @@ on_b "$bin/pg_ctl" -D "$here/b" -l "$here/b.log" -w start >/dev/null
 
 finished=$(sql "$a" "select pg_switch_wal()")
 wait_for "$b" "select pg_last_wal_receive_lsn() >= '$finished'" t
-waiting=$(ls "$a_data/pg_wal/archive_status" | sed -n 's/\.ready$//p')
+waiting=$(basename -a "$a_data"/pg_wal/archive_status/* | sed -n 's/\.ready$//p')
 [ -n "$waiting" ]
 aside+=$(sql "$a" "select system_identifier from pg_control_system()")
 

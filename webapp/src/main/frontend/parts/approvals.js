@@ -30,7 +30,7 @@ async function load() {
   try {
     ({ items: waiting } = await ask("/approvals"));
     changed();
-  } catch (refusal) {
+  } catch {
     // Retried on the next event.
   }
 }

@@ -10,10 +10,10 @@ import java.util.List;
 import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
-/** What is fired in a transaction that fails has not happened: nobody counts or tells it. */
+/** Checks that events of a transaction that rolls back are never counted or published. */
 final class CommittedEventsTest {
   @Test
-  void whoeverHearsWhatHappenedHearsItOnceItIsCommitted() {
+  void eventObserversRunOnlyAfterCommit() {
     List<JavaParameter> heard =
         Product.classes().stream()
             .map(JavaClass::getMethods)

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Holds the boundaries of docs/architecture.md. */
+/** Enforces the module boundaries of docs/architecture.md. */
 final class ModulesTest {
   private static final JavaClasses PRODUCT = Product.classes();
   private static final String ROOT = "org.failoverdashboard.";
 
   @Test
-  void everyModuleIsLookedAt() {
+  void everyModuleIsScanned() {
     for (String module :
         List.of(
             "regions", "access", "monitoring", "core", "failover", "history", "alerting", "web")) {
@@ -29,7 +29,7 @@ final class ModulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"regions", "access", "monitoring", "failover", "history", "alerting"})
-  void othersTouchOnlyTheApiOfAModule(String module) {
+  void modulesAreUsedOnlyThroughTheirApi(String module) {
     String inside = ROOT + module + "..";
     noClasses()
         .that()
@@ -40,9 +40,9 @@ final class ModulesTest {
         .check(PRODUCT);
   }
 
-  /** The core is the pure half of failover, which carries its plans out. */
+  /** The core makes the decisions and plans that the failover module executes. */
   @Test
-  void nobodyButFailoverTouchesMoreThanTheApiOfTheCore() {
+  void onlyFailoverUsesCoreInternals() {
     noClasses()
         .that()
         .resideOutsideOfPackages(ROOT + "core..", ROOT + "failover..")
@@ -55,7 +55,7 @@ final class ModulesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"regions", "access", "monitoring", "core", "failover", "history", "alerting"})
-  void noModuleKnowsTheWebApplication(String module) {
+  void noModuleDependsOnTheWebApplication(String module) {
     noClasses()
         .that()
         .resideInAPackage(ROOT + module + "..")
@@ -66,7 +66,7 @@ final class ModulesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"regions", "access", "monitoring", "core", "failover"})
-  void onlyAlertingAndTheWebApplicationKnowHistory(String module) {
+  void onlyAlertingAndTheWebApplicationDependOnHistory(String module) {
     noClasses()
         .that()
         .resideInAPackage(ROOT + module + "..")
@@ -76,7 +76,7 @@ final class ModulesTest {
   }
 
   @Test
-  void nothingButTheWebApplicationKnowsAlerting() {
+  void onlyTheWebApplicationDependsOnAlerting() {
     noClasses()
         .that()
         .resideOutsideOfPackages(ROOT + "alerting..", ROOT + "web..")
@@ -86,7 +86,7 @@ final class ModulesTest {
   }
 
   @Test
-  void whatRunsServersOrMeasuresThemIsNotInTheProduct() {
+  void theWarDoesNotDependOnLauncherOrTestTooling() {
     noClasses()
         .should()
         .dependOnClassesThat(
@@ -115,7 +115,7 @@ final class ModulesTest {
   }
 
   @Test
-  void domainsKnowNeitherTheContainerNorTheNetwork() {
+  void domainPackagesUseNoContainerOrIoClasses() {
     noClasses()
         .that()
         .resideInAPackage(ROOT + "(*).domain..")

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whatever the program can be told stands in {@code docs/settings.md}. */
+/** Checks that every setting is listed in {@code docs/settings.md}. */
 class SettingsDocumentTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern READ =
       Pattern.compile("(?:@ConfigProperty\\(\\s*name = |<variable name=)\"(failover\\.[a-z.-]+)\"");
 
-  /** For the demo's own processes, for Liberty, and from the launcher. */
-  private static final Set<String> NOBODYS =
+  /** Set by the launcher, never by users. */
+  private static final Set<String> INTERNAL =
       Set.of("FAILOVER_LAB_CONTROL", "FAILOVER_WAR", "FAILOVER_UNREAD_SETTINGS");
 
   @Test
@@ -32,7 +32,7 @@ class SettingsDocumentTest {
       READ.matcher(Files.readString(file))
           .results()
           .map(SettingsDocumentTest::variable)
-          .filter(name -> !NOBODYS.contains(name) && !document.contains(name + "`"))
+          .filter(name -> !INTERNAL.contains(name) && !document.contains(name + "`"))
           .forEach(missing::add);
     }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Time, chance and ids come in through constructors: only then can a test replay a failover. */
+/** Checks that time, randomness and ids are injected, so that tests can replay a failover. */
 final class TimeAndChanceTest {
   private static final JavaClasses PRODUCT = Product.classes();
 
@@ -34,7 +34,7 @@ final class TimeAndChanceTest {
         OffsetDateTime.class,
         ZonedDateTime.class
       })
-  void nobodyAsksTheWallClock(Class<?> clock) {
+  void wallClockIsInjected(Class<?> clock) {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SystemTime.class)
@@ -44,7 +44,7 @@ final class TimeAndChanceTest {
   }
 
   @Test
-  void nobodyAsksTheSystemsClocks() {
+  void systemClocksAreInjected() {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SystemTime.class)
@@ -58,7 +58,7 @@ final class TimeAndChanceTest {
   }
 
   @Test
-  void nobodySleepsByItself() {
+  void sleepingUsesTheInjectedClock() {
     noClasses()
         .that()
         .doNotBelongToAnyOf(SystemTime.class)
@@ -69,7 +69,7 @@ final class TimeAndChanceTest {
   }
 
   @Test
-  void nobodyThrowsDice() {
+  void randomnessIsInjected() {
     noClasses()
         .should()
         .callConstructor(Random.class)

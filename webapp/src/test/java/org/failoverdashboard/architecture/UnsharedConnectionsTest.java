@@ -9,9 +9,9 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
 /**
- * A connection that may be shared is kept for a thread until what the thread is at has ended,
- * closed or not: the supervisors of clusters never end, and would one after the other take all
- * connections for themselves.
+ * Checks that control database connections are unshareable. Liberty reserves a shareable connection
+ * until the thread's task ends, even after close. Supervisor tasks never end, so they would exhaust
+ * the pool.
  */
 class UnsharedConnectionsTest {
   @Test

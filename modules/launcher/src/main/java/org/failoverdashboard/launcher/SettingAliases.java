@@ -21,13 +21,13 @@ final class SettingAliases {
     return ORIGINALS.keySet();
   }
 
-  /** Returns the name for an error message, with both spellings if the setting has two. */
-  static String describe(String original) {
+  /** Returns a sentence with the setting's standard name, or an empty string if it has no alias. */
+  static String hint(String original) {
     return ORIGINALS.entrySet().stream()
         .filter(alias -> alias.getValue().equals(original))
-        .map(alias -> alias.getKey() + " (or " + original + ")")
+        .map(alias -> " This setting is also named " + alias.getKey() + ".")
         .findFirst()
-        .orElse(original);
+        .orElse("");
   }
 
   /**

@@ -172,9 +172,9 @@ final class Settings {
     Path conf = named == null ? home.resolve("conf") : Path.of(named);
     Path file = conf.resolve(FILE);
     if (!(anybodys && isKept(file)) && (named != null || !Files.notExists(file))) {
-      all.putAll(read(file));
+      all.putAll(SettingAliases.resolve(read(file)));
     }
-    all.putAll(variables);
+    all.putAll(SettingAliases.resolve(variables));
     int option = arguments.indexOf("--data") + 1;
     if (option > 0 && option < arguments.size()) {
       all.put(DATA, arguments.get(option));
@@ -182,7 +182,7 @@ final class Settings {
     Path data = Path.of(all.getOrDefault(DATA, home.resolve("data").toString()));
     Path ofConsole = LibertyServer.ownSettings(conf, data.resolve("liberty"));
     if (!(anybodys && isKept(ofConsole))) {
-      all.putAll(ofConsole(ofConsole));
+      all.putAll(SettingAliases.resolve(ofConsole(ofConsole)));
     }
     all.putAll(secrets(all, anybodys));
     return all;
@@ -206,7 +206,8 @@ final class Settings {
             known.getKey()
                 + " must be "
                 + kind.wanted()
-                + (kind.secret() ? "." : ", but is \"" + value + "\"."));
+                + (kind.secret() ? "." : ", but is \"" + value + "\".")
+                + SettingAliases.hint(known.getKey()));
       }
     }
   }
@@ -238,7 +239,8 @@ final class Settings {
   }
 
   private static String meant(String name) {
-    return Typos.nearest(name, KNOWN.keySet().stream())
+    return Typos.nearest(
+            name, Stream.concat(SettingAliases.standardNames().stream(), KNOWN.keySet().stream()))
         .map(known -> " The closest match is " + known + ".")
         .orElse("");
   }
@@ -334,7 +336,10 @@ final class Settings {
   }
 
   private static boolean isKnown(String name) {
-    return KNOWN.containsKey(name) || name.startsWith(TELEMETRY) || secretIn(name) != null;
+    return KNOWN.containsKey(name)
+        || SettingAliases.standardNames().contains(name)
+        || name.startsWith(TELEMETRY)
+        || secretIn(name) != null;
   }
 
   /** Whether a settings file may contain this name. */

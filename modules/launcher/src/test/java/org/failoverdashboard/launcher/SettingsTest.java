@@ -262,7 +262,16 @@ final class SettingsTest {
         .containsEntry("FAILOVER_HTTP_PORT", "8080");
   }
 
-  /** So whatever the manual names may stand in the file. */
+  @Test
+  void environmentOverridesTheFileUnderEitherName() throws IOException {
+    assertThat(configured("FAILOVER_INSTANCE=file", Map.of()))
+        .containsEntry("FAILOVER_OBSERVER", "file");
+    assertThat(configured("FAILOVER_INSTANCE=file", Map.of("FAILOVER_OBSERVER", "environment")))
+        .containsEntry("FAILOVER_OBSERVER", "environment");
+    assertThat(configured("FAILOVER_OBSERVER=file", Map.of("FAILOVER_INSTANCE", "environment")))
+        .containsEntry("FAILOVER_OBSERVER", "environment");
+  }
+
   @Test
   void everySettingOfTheManualIsKnown() throws IOException {
     String manual =

@@ -127,6 +127,15 @@ final class EarlierReleaseIT {
     assertThat(difference.findValuesAsText("action")).isNotEmpty().containsOnly("unchanged");
   }
 
+  @Test
+  void storedClustersKeepTheirFailoverTiming() {
+    JsonNode policy = client.get("/api/v1/clusters/legacy/policy");
+
+    assertThat(policy.required("profile").asText()).isEqualTo("fastest");
+    assertThat(policy.required("shutdown_grace_ms").asLong(-1)).isZero();
+    assertThat(policy.required("data_loss_delay_ms").asLong(-1)).isZero();
+  }
+
   /** Only the second fixture lists a policy, scheduled switchovers and channels. */
   @Test
   void keepsConfiguration() {

@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares two OpenAPI documents: what the earlier one offers and the later one does not. A caller
- * of the earlier one may have sent every parameter and field of it, and read every field of the
- * answers; and sends nothing that was not asked for then.
+ * Finds breaking changes between two OpenAPI documents: removed operations, parameters and fields,
+ * and inputs that became required.
  */
 final class Offered {
   private final JsonNode earlier;
@@ -24,7 +23,7 @@ final class Offered {
     this.later = later;
   }
 
-  /** A sentence for each thing that an earlier caller would miss. */
+  /** Returns one description per breaking change. */
   static List<String> goneFrom(JsonNode earlier, JsonNode later) {
     Offered offered = new Offered(earlier, later);
     earlier
@@ -84,7 +83,7 @@ final class Offered {
         .forEach(field -> gone.add(where + ": field " + field + " is gone"));
   }
 
-  /** Each with whether it has to be sent. */
+  /** Maps each parameter to whether it is required. */
   private static Map<String, Boolean> parameters(JsonNode operation) {
     Map<String, Boolean> parameters = new HashMap<>();
     for (JsonNode each : operation.path("parameters")) {
@@ -125,7 +124,7 @@ final class Offered {
   }
 
   /**
-   * @param above references that led here: a field may hold what it is itself a part of
+   * @param above the references already followed, to stop at recursive schemas
    */
   private static void collect(
       JsonNode document, JsonNode schema, String prefix, Set<String> names, Set<String> above) {

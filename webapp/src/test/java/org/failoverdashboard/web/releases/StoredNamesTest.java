@@ -40,7 +40,7 @@ final class StoredNamesTest {
     JsonNode stored =
         new YAMLMapper().readTree(release.file("inventory.yaml").toFile()).at("/clusters/0/policy");
 
-    Policy policy = json.treeToValue(stored, PolicyForm.class).or(Policy.DEFAULT);
+    Policy policy = json.treeToValue(stored, PolicyForm.class).or(Policy.FASTEST);
 
     assertThat(stored).isNotEmpty();
     assertThat(json.readTree(json.writeValueAsString(PolicyForm.of(policy))).properties())

@@ -4,8 +4,9 @@ import java.util.Map;
 import org.failoverdashboard.core.domain.RecordMaps;
 
 /**
- * A snapshot as an event keeps it, so that the same can be decided about again later: strings,
- * numbers, booleans, lists and maps only. Moments of the monotonic clock keep their distances.
+ * Converts a snapshot to and from an event payload, so that a decision can be replayed. The payload
+ * holds only strings, numbers, booleans, lists and maps. Intervals between monotonic timestamps are
+ * preserved.
  */
 public final class SnapshotPayload {
   private SnapshotPayload() {}
@@ -15,9 +16,9 @@ public final class SnapshotPayload {
   }
 
   /**
-   * Reads what {@link #of} wrote, also after a way through JSON.
+   * Reads a payload written by {@link #of}, also after a JSON round trip.
    *
-   * @throws IllegalArgumentException when it was written by a version that knew something else
+   * @throws IllegalArgumentException if an incompatible version wrote it
    */
   public static Snapshot read(Map<?, ?> payload) {
     return RecordMaps.read(payload, Snapshot.class);

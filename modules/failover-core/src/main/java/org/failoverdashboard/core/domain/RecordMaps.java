@@ -18,17 +18,18 @@ import org.failoverdashboard.regions.api.policy.Policy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as maps and back, by the names of their components. Durations are nanoseconds; a null is
- * left out; of a sealed type the name of the record stands beside its values.
+ * Converts records to and from maps keyed by component name. Durations become nanoseconds, nulls
+ * are omitted, and a member of a sealed type also stores its simple name. These names are stored
+ * data; {@code StoredNamesTest} pins them.
  *
- * <p>Invariant: two components of one record that are the same object are the same object again
- * after reading: who compares an observation by identity decides the same.
+ * <p>Two components of a record that refer to the same object do so again after reading, because
+ * some rules compare observations by identity.
  */
 public final class RecordMaps {
   private static final String IS = "is";
   private static final String SAME = "same";
 
-  /** To ask a class for its components makes them anew each time, and their accessors with them. */
+  /** Cached, because reflection creates new components and accessors on every call. */
   private static final ClassValue<Shape> SHAPES =
       new ClassValue<>() {
         @Override
@@ -40,7 +41,7 @@ public final class RecordMaps {
       };
 
   /**
-   * @param named whether its name has to be written, since other records may stand in its place
+   * @param named whether the record's name is stored, because it implements a sealed type
    */
   private record Shape(List<RecordComponent> components, boolean named) {}
 
@@ -66,7 +67,7 @@ public final class RecordMaps {
   }
 
   /**
-   * @throws IllegalArgumentException when the map is no such record
+   * @throws IllegalArgumentException if the map does not describe a record of this type
    */
   public static <T extends Record> T read(Map<?, ?> map, Class<T> type) {
     return type.cast(record(map, type));
@@ -91,7 +92,7 @@ public final class RecordMaps {
       case Instant at -> at.toString();
       case UUID id -> id.toString();
       case String text -> text;
-      default -> throw new IllegalArgumentException("no plain value: " + value.getClass());
+      default -> throw new IllegalArgumentException("Unsupported value type: " + value.getClass());
     };
   }
 
@@ -104,10 +105,10 @@ public final class RecordMaps {
           given instanceof Map<?, ?> inner && inner.get(SAME) instanceof String same
               ? values.get(same)
               : given == null && type == Policy.class
-                  ? value(component, Policy.FASTEST) // that field was not known yet
+                  ? value(component, Policy.FASTEST) // the snapshot predates this field
                   : typed(given, component.getGenericType());
       if (value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class)) {
-        throw new IllegalArgumentException(type.getSimpleName() + " without " + component);
+        throw new IllegalArgumentException(type.getSimpleName() + " is missing " + component);
       }
       values.put(component.getName(), value);
     }
@@ -116,7 +117,7 @@ public final class RecordMaps {
       return (Record) type.getConstructor(types).newInstance(values.values().toArray());
     } catch (ReflectiveOperationException | IllegalArgumentException | NullPointerException e) {
       Throwable because = e instanceof InvocationTargetException ? e.getCause() : e;
-      throw new IllegalArgumentException("no " + type.getSimpleName() + ": " + because, e);
+      throw new IllegalArgumentException("Invalid " + type.getSimpleName() + ": " + because, e);
     }
   }
 
@@ -134,7 +135,7 @@ public final class RecordMaps {
     return given == null ? absent((Class<?>) type) : single(given, (Class<?>) type);
   }
 
-  /** What a version that did not know the component did not write. */
+  /** Returns the value of a component that an earlier version did not write. */
   private static @Nullable Object absent(Class<?> type) {
     if (type == boolean.class) {
       return false;
@@ -178,8 +179,8 @@ public final class RecordMaps {
     return Arrays.stream(type.getPermittedSubclasses())
         .filter(each -> each.getSimpleName().equals(map.get(IS)))
         .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException("no " + type.getSimpleName() + ": " + map.get(IS)));
+        .orElseThrow(() ->
+            new IllegalArgumentException("Unknown " + type.getSimpleName() + ": " + map.get(IS)));
   }
 
   private static Object constant(Object name, Class<?> type) {
@@ -187,14 +188,14 @@ public final class RecordMaps {
         .filter(each -> ((Enum<?>) each).name().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> new IllegalArgumentException("no " + type.getSimpleName() + ": " + name));
+            () -> new IllegalArgumentException("Unknown " + type.getSimpleName() + ": " + name));
   }
 
   private static @Nullable Object value(RecordComponent component, Record of) {
     try {
       return component.getAccessor().invoke(of);
     } catch (ReflectiveOperationException impossible) {
-      throw new IllegalStateException("cannot be read: " + Objects.toString(component), impossible);
+      throw new IllegalStateException("Cannot read " + Objects.toString(component), impossible);
     }
   }
 }

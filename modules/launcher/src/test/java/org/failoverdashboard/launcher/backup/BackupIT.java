@@ -49,6 +49,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Tests backup and restore of a populated control database. */
@@ -321,11 +323,12 @@ class BackupIT {
     assertThat(rows(control, "event")).isEqualTo(before);
   }
 
-  /** Whole, and brought up to date: no release may leave behind what an earlier one kept. */
-  @Test
-  void aBackupOfAnEarlierReleaseIsRestored() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"87f18fa", "e3d2d028"})
+  void restoresAndMigratesABackupOfAnEarlierRelease(String release) throws Exception {
     Path releases = Path.of(System.getProperty("failover.repository", "../.."));
-    Path earlier = releases.resolve("db-migrations/src/test/releases/87f18fa/history.backup");
+    Path earlier =
+        releases.resolve("db-migrations/src/test/releases/" + release + "/history.backup");
     Manifest of = manifestOf(earlier);
     RestorePause pause = pause(of);
     DataSource restored = restored(earlier, pause);

@@ -32,10 +32,9 @@ import org.failoverdashboard.regions.api.events.DomainEvent;
 import org.junit.jupiter.api.Test;
 
 /**
- * Events as they were once written, of every version of every type: they stay readable, mean the
- * same, and the hashes of those that stand in a chain still fit. Whoever changes the shape of a
- * payload adds an upcaster to {@link EventSchemas} and samples of the new version, and leaves these
- * alone.
+ * Checks that stored events of every type and version stay readable and keep their meaning and
+ * hashes. To change a payload, add an upcaster to {@link EventSchemas} and new samples. Never edit
+ * existing samples.
  */
 class EventVersionsTest {
   private static final JsonMapper JSON = new JsonMapper();
@@ -43,7 +42,7 @@ class EventVersionsTest {
   private final List<StoredEvent> samples = samples();
 
   @Test
-  void everyHashThatWasWrittenOnceStillFits() {
+  void storedHashesStillVerify() {
     assertThat(HashChain.firstBreak(samples)).isEmpty();
     assertThat(samples).hasSizeGreaterThan(20);
   }
@@ -66,7 +65,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void anIncidentOfOldEventsIsWhatItWas() {
+  void oldEventsProduceTheSameIncident() {
     Incident incident = IncidentProjection.project(events()).orElseThrow();
 
     assertThat(incident.kind()).isEqualTo(Incident.Kind.FAILOVER);
@@ -78,7 +77,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void aReportOfOldEventsIsWhatItWas() {
+  void oldEventsProduceTheSameReport() {
     List<RecordedEvent> own = samples.stream().map(StoredEvent::recorded).toList();
     ReportProjection report = ReportProjection.of(own, List.of());
 
@@ -92,7 +91,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void aViewOfOldEventsIsWhatItWas() {
+  void oldEventsProduceTheSameView() {
     PastCluster view = ViewEvents.read(events().getLast());
 
     assertThat(view.diagnosis()).isEqualTo(Diagnosis.Kind.PRIMARY_DEAD);
@@ -119,7 +118,7 @@ class EventVersionsTest {
   }
 
   @Test
-  void whatWasConsideredIsDecidedAsItWas() {
+  void storedSnapshotsProduceTheSameDecision() {
     List<DomainEvent> considered =
         contents().stream()
             .filter(sample -> sample.type().equals("cluster.considered"))
