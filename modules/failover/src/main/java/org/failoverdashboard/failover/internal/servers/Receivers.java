@@ -116,6 +116,7 @@ final class Receivers {
     this.time = time;
   }
 
+  /** Uses no aggregate: its first use reads {@code pg_authid}, which may have been left locked. */
   private static String reading(String received) {
     return """
     select pg_is_in_recovery(),
@@ -131,9 +132,7 @@ final class Receivers {
            case when receiver.sender_port between 1 and 65535 and receiver.sender_host <> ''
              then receiver.sender_host end,
            receiver.sender_port
-    from (select coalesce(bool_or(backend_type = 'walreceiver'), false) as receives,
-                 max(%s) filter (where backend_type = 'startup') as startup
-          from pg_stat_get_activity(null)) activity
+    from (select %s as receives, %s as startup offset 0) activity
     left join pg_stat_wal_receiver receiver on true
     """
         .formatted(
@@ -142,7 +141,8 @@ final class Receivers {
             ServerSettings.OVERRIDDEN,
             ServerSettings.FENCED,
             SLEEPS,
-            Recovery.WAITS_FOR);
+            RECEIVES,
+            Recovery.STARTUP);
   }
 
   /**

@@ -522,6 +522,10 @@ final class JdbcServersIT {
 
   @Test
   void promotionRemovesEarlierFence() throws Exception {
+    assertPromotionRemovesFence();
+  }
+
+  private void assertPromotionRemovesFence() throws Exception {
     execute(chosen, "alter system set default_transaction_read_only = on");
     execute(chosen, "select pg_reload_conf()");
     old.server().killHost();
@@ -553,7 +557,7 @@ final class JdbcServersIT {
     execute(old, "alter role failover set default_transaction_read_only = off");
     awaitAnswer(chosen, "select count(*) from pg_db_role_setting", "1");
 
-    promotionRemovesEarlierFence();
+    assertPromotionRemovesFence();
   }
 
   /** Whoever makes a standby's sessions read-only by its file does not think of its promotion. */
@@ -604,6 +608,10 @@ final class JdbcServersIT {
 
   @Test
   void promotesAStandbyOnWhichTheFailedPrimaryLeftCatalogsLocked() throws Exception {
+    connections.with(
+        node(chosen),
+        PATIENCE,
+        session -> NodeSql.text(session, "select set_config('lock_timeout', '10s', false)"));
     servers.upstream(node(chosen));
     try (Connection holder = old.server().connect("postgres");
         Connection standby = chosen.server().connect("postgres")) {

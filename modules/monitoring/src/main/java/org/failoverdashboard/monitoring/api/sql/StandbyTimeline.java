@@ -14,9 +14,10 @@ public final class StandbyTimeline {
   public static final String RECEIVED =
       """
       (with wal as materialized (select name from pg_ls_waldir())
-       select max(('x' || substr(name, 1, 8))::bit(32)::int) from wal
+       select ('x' || substr(name, 1, 8))::bit(32)::int from wal
        where name ~ '^[0-9A-F]{24}$'
-         and substr(name, 1, 8) || '.history' in (select name from wal))\
+         and substr(name, 1, 8) || '.history' in (select name from wal)
+       order by 1 desc limit 1)\
       """;
 
   private StandbyTimeline() {}
