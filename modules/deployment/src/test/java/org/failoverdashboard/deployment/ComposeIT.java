@@ -90,7 +90,7 @@ final class ComposeIT {
     up("watch");
 
     assertThat(running("watch").waitFor()).as(said("watch")).isZero();
-    assertThat(said("watch")).contains("billing-fra", "billing-iad", "is watched");
+    assertThat(said("watch")).contains("billing-fra", "billing-iad", "is monitored");
     assertThat(isDone("dashboard", "curl", "-fs", PAGES + "/login.xhtml")).isTrue();
     await(
         "a healthy cluster",

@@ -262,7 +262,7 @@ final class ReleaseIT {
     assertThat(program.exitValue()).isEqualTo(1);
     // The next start deletes the log.
     assertThat(program.inputReader(UTF_8).readAllAsString())
-        .containsPattern("ended by itself, with exit code 137.*liberty.log:\n.");
+        .containsPattern("exited unexpectedly with exit code 137.*liberty.log:\n.");
   }
 
   private String said(String... arguments) throws IOException {

@@ -51,7 +51,7 @@ final class OneObserverLosesThePrimaryIT extends WholeFleet {
         LONG_ENOUGH,
         () -> fleet.database().failovers(Fleet.ORDERS).equals(failovers));
     assertThat(fleet.leader().status(Fleet.ORDERS).path("diagnosis").path("evidence").asText())
-        .contains("still heard by");
+        .contains("still replicating to");
   }
 
   private void loses(FleetObserver one, LinkFault fault) {

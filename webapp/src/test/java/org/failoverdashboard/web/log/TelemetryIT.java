@@ -64,7 +64,7 @@ final class TelemetryIT {
               () ->
                   taken
                       .getOrDefault("/v1/logs", "")
-                      .matches("(?s).*FAILOVER_ALERTS_CA_FILE is left out.*NoSuchFileException.*"));
+                      .matches("(?s).*FAILOVER_ALERTS_CA_FILE is ignored.*NoSuchFileException.*"));
       assertThat(ProgramClient.of(program).get("/api/v1/errors").findValuesAsText("cause"))
           .contains("java.nio.file.NoSuchFileException");
     } finally {

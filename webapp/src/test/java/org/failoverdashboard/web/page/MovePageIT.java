@@ -37,9 +37,9 @@ final class MovePageIT {
 
       assertThat(reader.find("#clusters tbody tr")).hasCount(CLUSTERS);
       assertThat(reader.find("#figures")).containsText("60 of 100");
-      assertThat(row(reader, 1)).containsText("its primary was lost, and replaced: it is dead");
+      assertThat(row(reader, 1)).containsText("its primary failed and was replaced: it is dead");
       assertThat(row(reader, 2)).containsText("c002-b has no way to its primary");
-      assertThat(row(reader, 70)).containsText("another order of it waits or runs");
+      assertThat(row(reader, 70)).containsText("another operation is pending or running");
       assertThat(row(reader, 0).locator(".course .outage")).hasCount(1);
       assertThat(row(reader, 99).locator(".course .outage")).hasCount(0);
       reader.inspect("move-of-a-hundred");
@@ -114,9 +114,9 @@ final class MovePageIT {
         number == 2 ? "LEFT" : number < 61 ? "MOVED" : number < 64 ? "MOVING" : "WAITING";
     String said =
         switch (number) {
-          case 1 -> "\"its primary was lost, and replaced: it is dead\"";
+          case 1 -> "\"its primary failed and was replaced: it is dead\"";
           case 2 -> "\"c002-b has no way to its primary\"";
-          case 70 -> "\"another order of it waits or runs\"";
+          case 70 -> "\"another operation is pending or running\"";
           default -> number < 61 ? "\"" + name + "-b becomes the primary\"" : "null";
         };
     return """

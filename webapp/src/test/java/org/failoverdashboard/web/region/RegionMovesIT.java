@@ -55,7 +55,7 @@ final class RegionMovesIT {
       // On a busy machine a server may answer late, and be blamed for it.
       await.until(
           "all others to do well", () -> blocked(preview()).keySet().equals(Set.of("alone")));
-      assertThat(blocked(preview()).get("alone")).contains("nobody to take over");
+      assertThat(blocked(preview()).get("alone")).contains("no standby to fail over to");
 
       JsonNode emptied = ended(order("evacuate", "new racks"), Set.of("alone"));
 
@@ -151,7 +151,7 @@ final class RegionMovesIT {
     assertThat(clusters(ended, "replaced"))
         .containsEntry("stock", "true")
         .containsEntry("shop", "false");
-    assertThat(said(ended).get("stock")).contains("its primary was lost, and replaced");
+    assertThat(said(ended).get("stock")).contains("its primary failed and was replaced");
     assertThat(outages(ended).get("stock")).isPositive();
   }
 

@@ -86,7 +86,8 @@ final class RefusedTablesIT {
         backup.createStatement().execute("select from region_move");
 
         try (Program program = start(port)) {
-          while (!Files.readString(program.liberty().log()).contains("Its tables are in use")) {
+          while (!Files.readString(program.liberty().log())
+              .contains("The control database's tables are in use")) {
             time.sleep(Duration.ofMillis(100));
           }
           assertThat(program.liberty().refused()).isEmpty();

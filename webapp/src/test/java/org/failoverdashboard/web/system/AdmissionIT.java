@@ -18,11 +18,13 @@ final class AdmissionIT extends UnchangedInventory {
     LabNode node = system.orders().nodes().getFirst();
     int web = system.program().program().uri().getPort();
     assertRefused(node("db9.invalid", 5432, observer), "host", "does not resolve");
-    assertRefused(node("127.0.0.1", web, observer), "port", "not answer as PostgreSQL");
+    assertRefused(node("127.0.0.1", web, observer), "port", "not respond as a PostgreSQL server");
     assertRefused(node("127.0.0.1", 1, observer), "port", "refused");
     Credentials wrong = new Credentials(observer.user(), "wrong", observer.database());
     assertRefused(
-        node("localhost", node.address().port(), wrong), "password", "refuses this password");
+        node("localhost", node.address().port(), wrong),
+        "password",
+        "password authentication failed");
     try (OldServer old = new OldServer()) {
       assertRefused(node("127.0.0.1", old.port(), observer), "host", "PostgreSQL 12.22");
     }
@@ -84,7 +86,8 @@ final class AdmissionIT extends UnchangedInventory {
     assertThat(main).as(found.toString()).isPresent();
     assertThat(found.toString())
         .contains(
-            "\"" + standby.name() + "\"", "could not be created so: there is a cluster orders");
+            "\"" + standby.name() + "\"",
+            "Creating the cluster would fail: there is a cluster orders");
   }
 
   @Test

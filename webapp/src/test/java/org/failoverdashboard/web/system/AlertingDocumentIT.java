@@ -33,7 +33,8 @@ final class AlertingDocumentIT {
   @Test
   void isTakenWithTheInventoryOrNotAtAll() throws IOException, InterruptedException {
     Rest.Answer wrong = rest.post(IMPORT, YAML, DOCUMENT.formatted("lagg"));
-    assertThat(wrong.reason("alerting.routes[0].matching.kinds")).startsWith("lagg is no kind");
+    assertThat(wrong.reason("alerting.routes[0].matching.kinds"))
+        .startsWith("lagg is not an alert kind");
     assertThat(rest.get("/regions/nowhere").status()).isEqualTo(404);
     assertThat(rest.get("/alerting/channels").text()).doesNotContain("document");
 

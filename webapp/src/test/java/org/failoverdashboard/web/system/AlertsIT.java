@@ -85,7 +85,7 @@ final class AlertsIT {
 
       awaitMessages(hearers, 1);
       primary.clientProxy().heal();
-      assertHeardOnce(hearers, "to answer");
+      assertHeardOnce(hearers, "to respond");
     } finally {
       primary.clientProxy().heal();
     }
@@ -142,9 +142,9 @@ final class AlertsIT {
                 .satisfiesExactly(
                     begun ->
                         assertThat(begun)
-                            .matches("(Warning|Critical|Begun): .*")
+                            .matches("(Warning|Critical|Firing): .*")
                             .contains(words)
                             .hasSizeLessThan(LOCK_SCREEN),
-                    over -> assertThat(over).startsWith("Over: ")));
+                    over -> assertThat(over).startsWith("Resolved: ")));
   }
 }

@@ -50,7 +50,7 @@ final class FailoverIT {
 
     assertThat(ProcessHandle.of(liberty.pid()).orElseThrow().info().commandLine().orElseThrow())
         .contains("small-fleet.options");
-    assertThat(Files.readString(liberty.smallFleet())).contains("servers are watched");
+    assertThat(Files.readString(liberty.smallFleet())).contains("servers are monitored");
   }
 
   @Test

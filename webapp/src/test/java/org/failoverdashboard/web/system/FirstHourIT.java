@@ -56,7 +56,8 @@ final class FirstHourIT {
       hosts.shell(host, type(shown(needs, "echo 'hostssl")));
     }
     assertThat(hosts.failover(type(add), PASSWORD).text())
-        .contains("billing-1", "billing-2", "billing-3", "is watched", "One choice is yours");
+        .contains(
+            "billing-1", "billing-2", "billing-3", "is monitored", "Choose a data loss policy");
 
     for (String choice : List.of("--max-loss-bytes", "--lose-nothing")) {
       String chosen = shown(page, "./failover add 10.1.0.4 " + choice).replaceFirst(" *#.*", "");

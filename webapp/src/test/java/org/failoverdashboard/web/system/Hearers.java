@@ -118,7 +118,7 @@ final class Hearers implements AutoCloseable {
         ALERTMANAGER,
         letters(ALERTMANAGER).stream()
             .map(it ->
-                (it.path("status").asText().equals("resolved") ? "Over: " : "Begun: ")
+                (it.path("status").asText().equals("resolved") ? "Resolved: " : "Firing: ")
                     + it.at("/commonAnnotations/summary").asText())
             .toList());
     heard.put(EMAIL, subjects());

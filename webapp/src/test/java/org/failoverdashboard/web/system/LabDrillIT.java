@@ -103,7 +103,7 @@ final class LabDrillIT {
 
       assertThat(refused.status()).as(refused.body().toString()).isEqualTo(409);
       assertThat(refused.body().path("detail").asText())
-          .contains("Nobody would take over", "paused");
+          .contains("No standby would be promoted", "paused");
       assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
     } finally {
       assertThat(orders("resume").status()).isEqualTo(200);
@@ -121,7 +121,7 @@ final class LabDrillIT {
             "{\"reason\": \"to see\", \"fault\": \"outage\"}");
 
     assertThat(refused.status()).as(refused.body().toString()).isEqualTo(400);
-    assertThat(refused.body().toString()).contains("can be had only in a lab");
+    assertThat(refused.body().toString()).contains("is available only in a lab");
     assertThat(client.get("/api/v1/simulations").path("items")).isEmpty();
   }
 

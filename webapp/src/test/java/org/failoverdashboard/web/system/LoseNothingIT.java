@@ -22,12 +22,12 @@ final class LoseNothingIT extends UnchangedInventory {
     LabCluster orders = system.orders();
     LabNode standby = standbyOf(orders);
     assertThat(rest.post("/clusters/catalog/lose-nothing", JSON, "{}").text())
-        .contains("two are needed");
+        .contains("of the 2 required promotable standbys");
     try {
       set(standby, "synchronous_standby_names", "chosen");
       Rest.Answer refused = rest.post(path, JSON, "{}");
       assertThat(refused.status()).isEqualTo(409);
-      assertThat(refused.text()).contains("= 'chosen' already, which is left as it is");
+      assertThat(refused.text()).contains("= 'chosen', which was not changed");
 
       for (LabNode node : orders.nodes()) {
         set(node, "synchronous_standby_names", "");

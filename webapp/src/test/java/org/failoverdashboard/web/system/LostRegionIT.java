@@ -63,9 +63,9 @@ final class LostRegionIT {
                   .satisfiesExactly(
                       begun ->
                           assertThat(begun)
-                              .startsWith("Critical: The region eu-central-1 is lost")
-                              .contains("12 clusters", "shop-01", "shop-12"),
-                      over -> assertThat(over).startsWith("Over: The region eu-central-1")));
+                              .startsWith("Critical: Region eu-central-1 is unavailable")
+                              .contains("Affected clusters (12)", "shop-01", "shop-12"),
+                      over -> assertThat(over).startsWith("Resolved: Region eu-central-1")));
     }
   }
 

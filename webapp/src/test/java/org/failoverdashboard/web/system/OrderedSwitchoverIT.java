@@ -197,7 +197,7 @@ final class OrderedSwitchoverIT {
             "{\"reason\": \"r\", \"target\": \"%s\"}".formatted(primary));
 
     assertThat(answer.status()).isEqualTo(400);
-    assertThat(answer.reason("target")).contains("is the primary already");
+    assertThat(answer.reason("target")).contains("is already the primary");
   }
 
   @ParameterizedTest

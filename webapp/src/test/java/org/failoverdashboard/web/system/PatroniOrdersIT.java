@@ -108,7 +108,7 @@ final class PatroniOrdersIT {
 
     assertThat(answer.json().path("reason").asText())
         .as(answer.text())
-        .contains("the Patroni of orders does not answer");
+        .contains("the Patroni API of orders is not responding");
     assertThat(changes).isEmpty();
   }
 

@@ -112,7 +112,7 @@ final class PausesIT extends UnchangedInventory {
     Rest.Answer refused = rest.post("/storm-brake/release", JSON, WHY);
 
     assertThat(refused.status()).isEqualTo(409);
-    assertThat(refused.json().path("detail").asText()).contains("is off");
+    assertThat(refused.json().path("detail").asText()).contains("has not tripped");
   }
 
   /** The last of their kind: another test may have ordered the same before. */

@@ -41,7 +41,7 @@ class RecordedNotesIT extends StoredHistory {
 
     assertThatThrownBy(() -> appender.append(events.numbered(2), 0))
         .isInstanceOf(StaleVersionException.class)
-        .hasMessageContaining("you saw version 0, now it is version 1");
+        .hasMessageContaining("you read version 0, but it is now version 1");
 
     assertThat(appender.version("system")).isEqualTo(1);
   }

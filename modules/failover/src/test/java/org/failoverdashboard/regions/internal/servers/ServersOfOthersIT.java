@@ -143,7 +143,7 @@ class ServersOfOthersIT {
     Discovered found = discovery.discover(form(lab.observer(), addresses));
 
     assertThat(found.notes())
-        .containsExactly("It could not be created so: there is a cluster orders already.");
+        .containsExactly("Creating the cluster would fail: there is a cluster orders already.");
     assertThat(found.complete()).isTrue();
     assertThat(found.cluster().nodes())
         .extracting(NodeForm::name)
@@ -248,9 +248,9 @@ class ServersOfOthersIT {
 
     assertThat(waiting.withdraw("orders", ANN))
         .contains(
-            "orders-eu has no synchronous_standby_names of ALTER SYSTEM any more.",
-            "orders-us keeps synchronous_standby_names = 'chosen', which was set otherwise.",
-            "The policy has max_loss_bytes = 7 again.");
+            "orders-eu: reset synchronous_standby_names.",
+            "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.",
+            "Restored max_loss_bytes = 7 in the policy.");
     assertThat(cluster.policy().maxLossBytes()).isEqualTo(7);
     for (String node : List.of("orders-eu", "orders-sa")) {
       awaitAnswer(lab.node(node), "show " + NAMES, "");
@@ -258,7 +258,7 @@ class ServersOfOthersIT {
     }
     assertThat(waiting.withdraw("orders", ANN))
         .containsExactly(
-            "orders-us keeps synchronous_standby_names = 'chosen', which was set otherwise.");
+            "orders-us keeps synchronous_standby_names = 'chosen', which was set outside Failover Dashboard.");
     set(lab.node("orders-us"), NAMES, "");
     assertThat(waiting.withdraw("orders", ANN)).isEmpty();
   }
@@ -318,9 +318,9 @@ class ServersOfOthersIT {
 
     assertThat(waiting.withdraw("orders", ANN))
         .contains(
-            "orders-eu has no synchronous_standby_names of ALTER SYSTEM any more.",
-            "orders-eu keeps synchronous_commit = 'remote_apply', which was set otherwise.",
-            "orders-us has no synchronous_commit of ALTER SYSTEM any more.");
+            "orders-eu: reset synchronous_standby_names.",
+            "orders-eu keeps synchronous_commit = 'remote_apply', which was set outside Failover Dashboard.",
+            "orders-us: reset synchronous_commit.");
     awaitAnswer(primary(), "show " + NAMES, "");
     assertThat(ask(primary(), "show synchronous_commit")).isEqualTo("remote_apply");
     awaitAnswer(emptied, "show synchronous_commit", "off");
